@@ -54,6 +54,20 @@ package enum GroupError: Error, Equatable {
     case unsupportedVersion
     /// The log has rejected the producer of a transactional commit.
     case producer(ProducerStateError)
-    /// An error of a streams group, with its code and the message for the client.
+    /// An error with its code and the message for the client.
     case explained(ErrorCode, String)
+}
+
+extension GroupError {
+    /// The refusal of a request for a group of this type, where the id belongs to no group or to one of another type.
+    static func noGroup(_ id: String, ofType type: String, found: Group?) -> GroupError {
+        .explained(
+            .groupIdNotFound, "Group \(id) \(found == nil ? "not found" : "is not a \(type) group").")
+    }
+
+    /// The refusal of a consumer of KIP-848 that cannot convert a running classic group.
+    static func noUpgrade(of id: String, because reason: String) -> GroupError {
+        .explained(
+            .groupIdNotFound, "Cannot upgrade classic group \(id) to consumer group because \(reason).")
+    }
 }

@@ -1,7 +1,7 @@
 package import ClusterGroups
 package import ClusterMetadata
 import Configuration
-import Syscalls
+package import Syscalls
 
 /// Passes time, changes of topics and changes of settings to the group coordinator.
 package final class GroupDriver: Sendable {
@@ -51,6 +51,14 @@ package final class GroupDriver: Sendable {
                 }
             },
         ]
+    }
+
+    /// Ends the sessions whose time has just run out, which the periodic task does some milliseconds later.
+    ///
+    /// What is long overdue is left to that task, which knows whether the process has paused.
+    package func endDueSessions(in partition: OffsetsPartition, now: Instant, wallTime: Timestamp) {
+        guard partition.nextDeadline > now.advanced(byMilliseconds: -200) else { return }
+        partition.tick(topics: topicDirectory(of: core.image), now: now, wallTime: wallTime)
     }
 
     /// Processes the expired timeouts of all groups.

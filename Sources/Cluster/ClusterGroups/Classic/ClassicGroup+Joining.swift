@@ -167,8 +167,7 @@ extension ClassicGroup {
         places.rename(old, to: fresh)
         members[place].id = fresh
         pendingSync.remove(old)
-        let ledBefore = leaderID == old
-        if ledBefore {
+        if leaderID == old {
             leaderID = fresh
         }
         update(place, request, ticket)
@@ -180,13 +179,7 @@ extension ClassicGroup {
         }
         members[place].join = nil
         effects.mustPersist = true
-        var answer = answer(for: members[place])
-        if ledBefore, request.canSkipAssignment {
-            answer.skipAssignment = true
-        } else if ledBefore {
-            answer.leaderID = old
-            answer.members = []
-        }
+        let answer: JoinAnswer = answer(for: members[place], returningTo: request, leaderID: old)
         effects.joined.append((ticket, .success(answer)))
         return nil
     }
@@ -201,6 +194,22 @@ extension ClassicGroup {
             effects.synced.append((sync, .failure(.fencedInstance)))
             members[place].sync = nil
         }
+    }
+
+    /// The answer to a static member that returns to a stable group, whose assignment stays (KIP-814).
+    ///
+    /// A leader that cannot skip the assignment is told that `leaderID` leads. Java's consumer watches for new
+    /// partitions only if it knows that it leads.
+    func answer(for member: Member, returningTo request: JoinRequest, leaderID: String) -> JoinAnswer {
+        var answer: JoinAnswer = answer(for: member)
+        guard member.id == self.leaderID else { return answer }
+        if request.canSkipAssignment {
+            answer.skipAssignment = true
+        } else {
+            answer.leaderID = leaderID
+            answer.members = []
+        }
+        return answer
     }
 
     /// The answer to a join in the generation at hand.

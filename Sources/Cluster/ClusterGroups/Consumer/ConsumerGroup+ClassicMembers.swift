@@ -24,7 +24,8 @@ extension ConsumerGroup {
         touch(place, now)
         let hasChanged = refreshSubscriptions(topics)
         let hasNewSubscription: Bool = before.topicNames != members[place].topicNames
-        if hasChanged || isNew || hasNewSubscription {
+        let rebalances: Bool = hasChanged || isNew || hasNewSubscription
+        if rebalances {
             let change: RebalanceCause.Kind =
                 hasNewSubscription ? .subscriptionChanged : .topicsChanged
             rebalance(because: isNew ? .joined : change, at: place, reason: request.reason)
@@ -34,7 +35,9 @@ extension ConsumerGroup {
         members[place].rebalanceDeadline = now.advanced(byMilliseconds: request.rebalanceTimeoutMs)
         if !isNew, before.classic == nil, mayDowngrade {
             // The last modern member is back as a classic one.
-            mustDowngrade = true
+            downgrade =
+                !rebalances && isReconciled
+                ? .keepingAssignment(leaderID: members[place].id) : .rebalancing
         }
         return JoinAnswer(
             memberID: members[place].id, generation: members[place].epoch,

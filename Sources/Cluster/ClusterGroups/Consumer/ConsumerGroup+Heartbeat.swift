@@ -188,8 +188,8 @@ extension ConsumerGroup {
 
     /// Takes in what the request says anew.
     ///
-    /// - Returns: whether the topics to assign to the member are others than before; those of a new pattern are not
-    ///   known yet.
+    /// - Returns: whether the group's assignor or the topics to assign to the member are others than before; those of a
+    ///   new pattern are not known yet.
     mutating func takeIn(_ request: ConsumerHeartbeat, at place: Int) -> Bool {
         var member = members[place]
         let before = member
@@ -203,8 +203,10 @@ extension ConsumerGroup {
         member.assignor = request.assignor ?? member.assignor
         member.classic = nil
         guard member != before else { return false }
+        let earlier: PartitionAssignor? = member.assignor == before.assignor ? nil : assignor
         put(member, at: place)
         records.append(.member(member.id, member))
+        if let earlier, earlier != assignor { return true }
         guard member.pattern == before.pattern else {
             let isKnown = member.pattern.map { matches[$0] != nil } ?? false
             return isKnown || before.pattern != nil || member.topicNames != before.topicNames

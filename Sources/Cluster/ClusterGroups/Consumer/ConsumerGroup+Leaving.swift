@@ -87,7 +87,7 @@ extension ConsumerGroup {
             emptySince = wallTime
         }
         if mayDowngrade {
-            mustDowngrade = true
+            downgrade = .rebalancing
             return
         }
         _ = refreshSubscriptions(topics)

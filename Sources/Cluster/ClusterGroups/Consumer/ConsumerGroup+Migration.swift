@@ -6,18 +6,33 @@ package import Syscalls
 ///
 /// Members keep their ids and partitions, so an application can switch protocols with a rolling restart.
 extension ConsumerGroup {
+    /// How a group of which only classic members are left becomes a classic one.
+    enum Downgrade {
+        case rebalancing
+        /// A static member has come back to a stable group, and leads it from then on.
+        case keepingAssignment(leaderID: String)
+    }
+
     /// Upgrades a classic group: its generation becomes the epoch, and its members keep their partitions.
     ///
-    /// ``takeRecords()`` then returns the records of the whole group. Returns nil if a member does not use the consumer
+    /// ``takeRecords()`` then returns the records of the whole group. It throws if a member does not use the consumer
     /// protocol's format, or its assignment has user data of a custom assignor, which the broker cannot produce.
-    package init?(
+    package init(
         upgrading group: ClassicGroup, settings: Settings, topics: TopicDirectory, now: Instant
-    ) {
+    ) throws(GroupError) {
+        guard group.protocolType == ConsumerProtocol.type else {
+            throw .noUpgrade(
+                of: group.id, because: "the group does not use the consumer embedded protocol")
+        }
+        guard group.members.count <= settings.maxSize else {
+            throw .noUpgrade(
+                of: group.id, because: "the group size exceeds the consumer group maximum size")
+        }
         self.init(id: group.id, settings: settings)
         epoch = group.generation
         assignmentEpoch = group.generation
         for old in group.members {
-            guard let member = Member(old, of: group, topics) else { return nil }
+            let member: Member = try Member(old, of: group, topics)
             members.append(member)
             targets[member.id] = member.assigned
             own(member)
@@ -38,7 +53,9 @@ extension ConsumerGroup {
         settings.allowsDowngrade && !members.isEmpty && members.allSatisfy { $0.classic != nil }
     }
 
-    /// Returns the group as a classic group: its epoch becomes the generation, and all members must rejoin.
+    /// Returns the group as a classic group: its epoch becomes the generation.
+    ///
+    /// All members must rejoin, unless the assignment stays as it is.
     package func downgraded(
         settings: ClassicGroup.Settings, topicName: (Uuid) -> String?, now: Instant,
         wallTime: Timestamp
@@ -62,7 +79,11 @@ extension ConsumerGroup {
         group.protocolName = group.selectedProtocol()
         group.state = .stable
         group.effects.mustPersist = true
-        group.rebalanceOrComplete(because: RebalanceCause(.protocolChanged), now, wallTime)
+        if case .keepingAssignment(let leaderID)? = downgrade {
+            group.leaderID = leaderID
+        } else {
+            group.rebalanceOrComplete(because: RebalanceCause(.protocolChanged), now, wallTime)
+        }
         return group
     }
 
@@ -82,15 +103,23 @@ extension ConsumerGroup {
 
 extension ConsumerGroup.Member {
     /// A member of a classic group, as it was.
-    fileprivate init?(_ old: ClassicGroup.Member, of group: ClassicGroup, _ topics: TopicDirectory)
+    fileprivate init(_ old: ClassicGroup.Member, of group: ClassicGroup, _ topics: TopicDirectory)
+        throws(GroupError)
     {
+        let malformed: GroupError = .noUpgrade(
+            of: group.id, because: "the embedded consumer protocol is malformed")
         let metadata = old.metadata(for: group.protocolName)
-        guard let subscription = ConsumerProtocol.subscription(metadata) else { return nil }
+        guard let subscription = ConsumerProtocol.subscription(metadata) else { throw malformed }
         var assigned = PartitionSet()
         if !old.assignment.isEmpty {
-            guard let share = ConsumerProtocol.assignment(old.assignment),
-                share.userData?.isEmpty ?? true || group.isSticky
-            else { return nil }
+            guard let share = ConsumerProtocol.assignment(old.assignment) else { throw malformed }
+            guard share.userData?.isEmpty ?? true || group.isSticky else {
+                throw .noUpgrade(
+                    of: group.id,
+                    because:
+                        "an unsupported custom assignor is in use. Please refer to the documentation or switch to "
+                        + "a default assignor before re-attempting the upgrade")
+            }
             assigned = PartitionSet(
                 share.assignedPartitions.compactMap { topic in
                     topics.topic(topic.topic).map { ($0.id, topic.partitions) }

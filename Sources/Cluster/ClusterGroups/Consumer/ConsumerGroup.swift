@@ -39,8 +39,8 @@ package struct ConsumerGroup: Sendable {
     var owners: [Uuid: [Int32: String]] = [:]
     /// When the last member left; says nothing while there are others.
     package internal(set) var emptySince = Timestamp(rawValue: -1)
-    /// Whether only classic members are left, so that the group is to become a classic one.
-    package internal(set) var mustDowngrade = false
+    /// Not nil once the group is to become a classic one.
+    var downgrade: Downgrade?
     var records: [ConsumerGroupRecord] = []
     /// Why the epoch has moved; whoever takes the records takes these too.
     var causes: [RebalanceCause] = []
@@ -64,8 +64,12 @@ package struct ConsumerGroup: Sendable {
     package var stateName: String {
         if members.isEmpty { return "Empty" }
         if epoch > assignmentEpoch { return "Assigning" }
-        let isStable = members.allSatisfy { $0.state == .stable && $0.epoch == assignmentEpoch }
-        return isStable ? "Stable" : "Reconciling"
+        return isReconciled ? "Stable" : "Reconciling"
+    }
+
+    /// Whether each member has its target.
+    var isReconciled: Bool {
+        members.allSatisfy { $0.state == .stable && $0.epoch == assignmentEpoch }
     }
 
     /// Removes and returns what must be written before anybody is answered.

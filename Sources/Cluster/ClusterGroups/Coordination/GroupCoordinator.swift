@@ -28,7 +28,7 @@ package final class GroupCoordinator: Coordinator {
     package func partition(
         of groupID: String, in image: MetadataImage
     ) throws(GroupError) -> OffsetsPartition {
-        guard let topic = image.topics[TopicName.consumerOffsets] else { throw .notAvailable }
+        guard let topic = image.topics[TopicName.consumerOffsets] else { throw .notCoordinator }
         let index = Self.partition(of: groupID, count: Int32(topic.allPartitions.count))
         guard let found = partitions[index] else { throw .notCoordinator }
         return found

@@ -22,9 +22,9 @@ extension OffsetsPartition {
         }
     }
 
-    /// Whether there is a group of any kind with this id.
-    package func contains(_ id: String) throws(GroupError) -> Bool {
-        try read { $0.groups.contains(id) }
+    /// The refusal of a request that has found no group of this type: it says whether the id belongs to another.
+    package func absence(of id: String, ofType type: String) -> GroupError {
+        state.withLock { .noGroup(id, ofType: type, found: $0.groups[id]) }
     }
 
     /// A classic group as it is; nil where there is none, or one of another kind.

@@ -54,7 +54,7 @@ struct GroupChange {
         _ topics: TopicDirectory, _ now: Instant, _ wallTime: Timestamp
     ) {
         put(&group)
-        guard group.mustDowngrade else { return }
+        guard group.downgrade != nil else { return }
         records += group.tombstones.map { .consumerGroup(id, $0) }
         var classic = group.downgraded(
             settings: settings.classic, topicName: topics.name, now: now, wallTime: wallTime)

@@ -19,7 +19,10 @@ extension OffsetsPartition {
             if request.epoch == 0 {
                 try draft.convertToConsumerGroup(settings, own, topics, now)
             }
-            guard case .consumer(var group) = draft.group else { throw .groupNotFound }
+            guard case .consumer(var group) = draft.group else {
+                throw draft.group == nil
+                    ? .groupNotFound : .noGroup(groupID, ofType: "consumer", found: draft.group)
+            }
             group.use(own)
             do throws(ConsumerGroupError) {
                 guard request.epoch >= 0 else {
@@ -86,19 +89,18 @@ extension GroupChange {
         _ now: Instant
     ) throws(GroupError) {
         switch group {
-        case .consumer: return
-        case .share, .streams: throw .groupNotFound
+        case .consumer, .share, .streams: return
         case nil:
             group = .consumer(ConsumerGroup(id: id, settings: own))
         case .classic(let classic) where classic.state == .empty:
             records.append(.classicGroup(id, nil))
             group = .consumer(ConsumerGroup(id: id, settings: own))
         case .classic(var classic):
-            guard settings.allowsUpgrade, classic.protocolType == ConsumerProtocol.type,
-                classic.members.count < own.maxSize,
-                var upgraded = ConsumerGroup(
-                    upgrading: classic, settings: own, topics: topics, now: now)
-            else { throw .groupNotFound }
+            guard settings.allowsUpgrade else {
+                throw .noUpgrade(of: id, because: "online upgrade is disabled")
+            }
+            var upgraded: ConsumerGroup = try ConsumerGroup(
+                upgrading: classic, settings: own, topics: topics, now: now)
             records.append(.classicGroup(id, nil))
             classic.failPendingRequests(now)
             effects = classic.takeEffects()

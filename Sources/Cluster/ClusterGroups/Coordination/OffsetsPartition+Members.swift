@@ -36,9 +36,15 @@ extension OffsetsPartition {
                 }
                 return answer.map(GroupChange.Reply.now) ?? .later(ticket)
             case .consumer(var group):
+                guard settings.allowsUpgrade || settings.consumer.allowsDowngrade else {
+                    throw .inconsistentProtocol
+                }
                 let answer = try group.joinClassic(request, topics: topics, now: now)
                 draft.put(&group, orTurnClassic: settings, topics, now, wallTime)
-                return .now(answer)
+                guard case .classic(let classic)? = draft.group, classic.state == .stable,
+                    let leader = classic.member(answer.memberID)
+                else { return .now(answer) }
+                return .now(classic.answer(for: leader, returningTo: request, leaderID: ""))
             case .share, .streams: throw .inconsistentProtocol
             case nil: preconditionFailure("there is a group")
             }

@@ -164,7 +164,7 @@ extension OffsetsPartition {
             guard
                 var group = creates && draft.group == nil ? ShareGroup(id: id) : draft.group?.share
             else {
-                throw .groupNotFound
+                throw .noGroup(id, ofType: ShareGroup.type, found: draft.group)
             }
             // An older image may lack a topic that is new, and not deleted.
             state.topicsVersion = max(state.topicsVersion, topics.version ?? -1)

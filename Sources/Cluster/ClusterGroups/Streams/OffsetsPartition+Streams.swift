@@ -53,9 +53,7 @@ extension OffsetsPartition {
         _ id: String, _ group: Group?
     ) throws(GroupError) -> StreamsGroup {
         if case .streams(let group)? = group { return group }
-        throw .explained(
-            .groupIdNotFound,
-            "Group \(id) \(group == nil ? "not found" : "is not a streams group").")
+        throw .noGroup(id, ofType: StreamsGroup.type, found: group)
     }
 }
 

@@ -33,4 +33,21 @@ extension GroupError {
         case .producer(let error): error.code
         }
     }
+
+    /// The message for responses that have one; nil where the code says it all.
+    var sentence: String? {
+        switch self {
+        case .explained(_, let sentence): sentence
+        case .memoryFull: "The broker has no room for the group (strom.memory.state.bytes)."
+        case .recordsTooLarge: "The group's records exceed max.message.bytes of __consumer_offsets."
+        case .notEmpty: "The group is not empty."
+        default: nil
+        }
+    }
+
+    /// As ``sentence``, for a share group.
+    var shareSentence: String? {
+        self == .unsupportedVersion
+            ? "Share groups need share.version 1. Run `strom cluster upgrade`." : sentence
+    }
 }

@@ -33,8 +33,9 @@ package enum ConsumerGroupDescribe: Api {
         entry.groupId = id
         do throws(GroupError) {
             try context.requireConsumerProtocol()
-            guard let group = try context.namedGroup(id).consumerGroup(id) else {
-                throw .groupNotFound
+            let partition: OffsetsPartition = try context.namedGroup(id)
+            guard let group = try partition.consumerGroup(id) else {
+                throw partition.absence(of: id, ofType: "consumer")
             }
             entry.groupState = group.stateName
             entry.groupEpoch = group.epoch
@@ -43,8 +44,7 @@ package enum ConsumerGroupDescribe: Api {
             entry.members = group.members.map { member($0, of: group, context) }
         } catch {
             entry.errorCode = error.code.rawValue
-            entry.errorMessage =
-                error == .groupNotFound ? "Group \(id) is not a consumer group." : nil
+            entry.errorMessage = error.sentence
         }
         return entry
     }
@@ -60,7 +60,7 @@ package enum ConsumerGroupDescribe: Api {
         entry.clientId = member.clientID
         entry.clientHost = member.clientHost
         entry.subscribedTopicNames = member.topicNames.sorted()
-        entry.subscribedTopicRegex = member.topicRegex.flatMap { $0.isEmpty ? nil : $0 }
+        entry.subscribedTopicRegex = member.topicRegex ?? ""
         for (topicID, partitions) in member.assigned.sorted {
             var topic = Entry.Members.Assignment.TopicPartitions()
             topic.topicId = topicID

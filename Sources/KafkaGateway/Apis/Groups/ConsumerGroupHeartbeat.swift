@@ -142,7 +142,7 @@ package enum ConsumerGroupHeartbeat: Api {
         case .groupFull:
             "The consumer group has reached its maximum capacity of \(configuration.groups.consumerMaxSize) "
                 + "members."
-        default: nil
+        default: error.sentence
         }
     }
 }

@@ -61,6 +61,8 @@ package enum DeleteGroups: Api {
                 if !context.image.hasShareGroups, (try? partition.shareGroup(id)) != nil {
                     throw .unsupportedVersion
                 }
+                context.broker.groupDriver.endDueSessions(
+                    in: partition, now: context.loop.now, wallTime: context.loop.wallTime)
                 let goal = try partition.delete(id, wallTime: context.loop.wallTime).goal
                 goals.append((partition.replica, goal))
             } catch {

@@ -38,15 +38,16 @@ package enum DescribeGroups: Api {
         var row = DescribeGroupsResponse.Groups()
         row.groupId = id
         do throws(GroupError) {
-            guard let group = try context.groups(of: id).classicGroup(id) else {
+            let partition: OffsetsPartition = try context.groups(of: id)
+            guard let group = try partition.classicGroup(id) else {
                 row.groupState = ClassicGroup.State.dead.name
                 guard context.version >= 6 else { return row }
-                throw .groupNotFound
+                throw partition.absence(of: id, ofType: "classic")
             }
             describe(group, &row)
         } catch {
             row.errorCode = error.code.rawValue
-            row.errorMessage = error == .groupNotFound ? "Group \(id) not found." : nil
+            row.errorMessage = error.sentence
         }
         return row
     }

@@ -1,3 +1,4 @@
+import ClusterBroker
 import ClusterCoordination
 import ClusterGroups
 import ClusterMetadata
@@ -33,10 +34,10 @@ package enum OffsetDelete: Api {
                     topic: topic.name, partition: PartitionIndex(rawValue: $0.partitionIndex))
             }
         }
-        // If none of the partitions exists, the coordinator is not called.
-        guard !places.isEmpty else { return .reply(context.reply(response)) }
         do throws(GroupError) {
             let partition = try context.namedGroup(request.groupId)
+            context.broker.groupDriver.endDueSessions(
+                in: partition, now: context.loop.now, wallTime: context.loop.wallTime)
             let outcome = try partition.deleteOffsets(
                 of: places, by: request.groupId, wallTime: context.loop.wallTime)
             let refused = Set(zip(places, outcome.value).filter { $0.1 != nil }.map(\.0))

@@ -107,15 +107,3 @@ extension RequestContext {
         else { throw .unsupportedVersion }
     }
 }
-
-extension GroupError {
-    /// The error message for responses about streams groups.
-    var sentence: String? {
-        switch self {
-        case .explained(_, let sentence): sentence
-        case .memoryFull: "The broker has no room for the group (strom.memory.state.bytes)."
-        case .recordsTooLarge: "The group's records exceed max.message.bytes of __consumer_offsets."
-        default: nil
-        }
-    }
-}

@@ -9,19 +9,6 @@ extension RequestContext {
         return try namedGroup(groupID)
     }
 
-    /// The sentence that comes with the refusal of a share group, as in Kafka.
-    func message(of error: GroupError, aboutShareGroup id: String) -> String? {
-        switch error {
-        case .groupNotFound:
-            (try? groups(of: id).contains(id)) == true
-                ? "Group \(id) is not a share group." : "Group \(id) not found."
-        case .notEmpty: "The group is not empty."
-        case .memoryFull: "The memory for groups is full (strom.memory.state.bytes)."
-        case .unsupportedVersion: "Share groups need share.version 1. Run `strom cluster upgrade`."
-        default: nil
-        }
-    }
-
     /// Runs a command on a share group; `respond` gets the answers of the share coordinators.
     func run<Response: CodedResponse>(
         _ command: ShareGroupCommand, onShareGroup id: String,
@@ -44,7 +31,7 @@ extension RequestContext {
             case .success(let answers): return reply(respond(answers))
             case .failure(let error):
                 var response = Response(error.code)
-                response.errorMessage = message(of: error, aboutShareGroup: id)
+                response.errorMessage = error.shareSentence
                 return reply(response)
             }
         }

@@ -16,8 +16,9 @@ package enum ShareGroupDescribe: Api {
         var response = ShareGroupDescribeResponse()
         response.groups = mentionedOnce(request.groupIds).map { id in
             do throws(GroupError) {
-                guard let group = try context.shareGroups(of: id).shareGroup(id) else {
-                    throw .groupNotFound
+                let partition: OffsetsPartition = try context.shareGroups(of: id)
+                guard let group = try partition.shareGroup(id) else {
+                    throw partition.absence(of: id, ofType: "share")
                 }
                 var entry = entry(id, .none)
                 entry.groupState = group.stateName
@@ -30,7 +31,7 @@ package enum ShareGroupDescribe: Api {
                 }
                 return entry
             } catch {
-                return entry(id, error.code, context.message(of: error, aboutShareGroup: id))
+                return entry(id, error.code, error.shareSentence)
             }
         }
         return .reply(context.reply(response))

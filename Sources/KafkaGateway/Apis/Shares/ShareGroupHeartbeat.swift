@@ -97,7 +97,7 @@ package enum ShareGroupHeartbeat: Api {
             "Member \(request.memberId) is not a member of group \(request.groupId)."
         case .groupFull:
             "The share group has reached its maximum capacity of \(context.loop.configuration.shares.maxSize) members."
-        default: context.message(of: error, aboutShareGroup: request.groupId)
+        default: error.shareSentence
         }
     }
 }

@@ -34,10 +34,18 @@ import Testing
         let member = try world.joinClassic(instance: "rock").memberID
         let group = try #require(try world.partition.classicGroup("g"))
         #expect(group.members.map(\.id) == [member])
-        #expect(throws: GroupError.rebalanceInProgress) {
-            try world.heartbeat(member, instance: "rock", generation: group.generation)
-        }
-        #expect(try world.joinClassic(member, instance: "rock").leaderID == member)
+        #expect(group.leaderID == member)
+        try world.restart()
+        try world.heartbeat(member, instance: "rock", generation: group.generation)
+    }
+
+    @Test func `a group that turns classic before each member has its target rebalances`() throws {
+        let world = try CoordinatedWorld.migrating()
+        _ = try world.enterClassic()
+        try world.beat("m", instance: "rock")
+        let joined = try world.joinClassic(instance: "rock")
+        #expect(try world.partition.classicGroup("g")?.state.name == "PreparingRebalance")
+        #expect(joined.leaderID == "")
     }
 
     @Test func `without leave to turn classic it stays a group of KIP-848`() throws {
@@ -50,7 +58,8 @@ import Testing
     @Test func `a group whose assignor hands out data of its own stays classic`() throws {
         let world = try CoordinatedWorld.migrating()
         let member = try world.enterClassic(userData: [1])
-        #expect(throws: GroupError.groupNotFound) { try world.beat("m") }
+        let error = #expect(throws: GroupError.self) { try world.beat("m") }
+        #expect("\(error as Any)".contains("custom assignor"))
         try world.heartbeat(member, generation: 1)
         #expect(try world.partition.classicGroup("g")?.members.count == 1)
     }

@@ -28,6 +28,17 @@ import Testing
         #expect(try world.ask(ListGroups.self).groups.map(\.groupId) == ["g"])
     }
 
+    @Test(arguments: [(9_999, 68), (10_001, 0), (20_000, 68)] as [(Int64, Int16)])
+    func `a session that has just ended keeps no group, unless the broker has stood still`(
+        passedMs: Int64, code: Int16
+    ) throws {
+        let (world, member) = try ApiWorld.withClassicGroup()
+        try world.commit(as: member, generation: 1)
+        world.pass(milliseconds: passedMs)
+        let response = try world.ask(DeleteGroups.self) { $0.groupsNames = ["g"] }
+        #expect(response.results.map(\.errorCode) == [code])
+    }
+
     @Test func `a group that is named twice goes once and is answered once`() throws {
         let world = try ApiWorld.withCoordinator()
         try world.commit()

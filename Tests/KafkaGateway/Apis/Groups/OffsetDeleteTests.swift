@@ -61,7 +61,6 @@ import Testing
         let nameless = try delete(["t": [0]], of: "", in: world)
         #expect(nameless.errorCode == ErrorCode.invalidGroupId.rawValue)
         let nothing = try delete(["nowhere": [0]], of: "h", in: world)
-        #expect(nothing.errorCode == 0)
-        #expect(nothing.topics.flatMap(\.partitions).map(\.errorCode) == [3])
+        #expect(nothing.errorCode == ErrorCode.groupIdNotFound.rawValue)
     }
 }

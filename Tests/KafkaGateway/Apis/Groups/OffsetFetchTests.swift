@@ -132,12 +132,12 @@ import Testing
                 request.groupId = "g"
                 request.topics = [.init("t", [0])]
             }
-            let code = ErrorCode.coordinatorNotAvailable.rawValue
+            let code = ErrorCode.notCoordinator.rawValue
             #expect(told.errorCode == (version < 2 ? 0 : code))
             #expect(
                 told.topics.flatMap(\.partitions).map(\.errorCode) == (version < 2 ? [code] : []))
         }
-        #expect(try ask(world) { _ in }.errorCode == ErrorCode.coordinatorNotAvailable.rawValue)
+        #expect(try ask(world) { _ in }.errorCode == ErrorCode.notCoordinator.rawValue)
     }
 }
 

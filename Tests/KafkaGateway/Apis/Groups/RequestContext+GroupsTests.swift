@@ -14,7 +14,7 @@ import Testing
         let world = try ApiWorld()
         try world.create("t")
         let codes = try answers(in: world)
-        let expected = ErrorCode.coordinatorNotAvailable.rawValue
+        let expected = ErrorCode.notCoordinator.rawValue
         #expect(codes.filter { $0.value != expected } == [:])
     }
 
