@@ -217,7 +217,7 @@ extension Draft {
         switch resource.kind {
         case .topic:
             guard !resource.name.isEmpty else {
-                throw .invalidRequest("The name of a topic may not be empty.")
+                throw .invalidRequest("Default topic resources are not allowed.")
             }
             guard image.topics[resource.name] != nil else {
                 if let validationError = TopicName.validationError(about: resource.name) {
@@ -235,11 +235,11 @@ extension Draft {
         case .broker: break
         case .group:
             guard !resource.name.isEmpty else {
-                throw .invalidRequest("The group id may not be empty.")
+                throw .invalidRequest("Default group resources are not allowed.")
             }
         case .clientMetrics:
             guard !resource.name.isEmpty else {
-                throw .invalidRequest("The name of a subscription may not be empty.")
+                throw .invalidRequest("Subscription name can't be empty")
             }
         case .brokerLogger:
             throw .invalidRequest("Configs of this kind of resource are not kept here.")

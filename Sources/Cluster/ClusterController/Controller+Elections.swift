@@ -65,7 +65,12 @@ extension Draft {
         in name: TopicPartition
     ) -> ClusterError? {
         do throws(ClusterError) {
-            let (topic, partition) = try find(name)
+            guard let topic = image.topics[name.topic] else {
+                throw .unknownPartition("No such topic as \(name.topic)")
+            }
+            guard let partition = topic.anyPartition(name.partition.rawValue) else {
+                throw .unknownPartition("No such partition as \(name)")
+            }
             guard kind.isNeeded(in: partition) else { throw .electionNotNeeded }
             var election = elections(topic)
             election.prefersFirst = kind == .preferred

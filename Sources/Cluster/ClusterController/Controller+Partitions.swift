@@ -55,7 +55,7 @@ extension Controller {
 extension Draft {
     fileprivate mutating func grow(_ growth: Controller.Growth) throws(ClusterError) {
         guard let topic = image.topics[growth.name] else {
-            throw .unknownTopic(name: growth.name)
+            throw .unknownTopic(name: nil)
         }
         _ = try addedPartitions(growth, to: topic)
         try rules.checkGrowth(of: topic, isEmpty: growth.isEmpty)

@@ -81,7 +81,7 @@ private enum QuotaValue {
         }
         // Kafka's tolerance for whole numbers that went through a division.
         guard (bound - bound.rounded()).magnitude <= 1e-6, bound.rounded() > 0 else {
-            throw .invalidRequest("\(name) must be a whole number")
+            throw .invalidRequest("\(name) cannot be a fractional value.")
         }
     }
 

@@ -85,13 +85,17 @@ extension Draft {
 // MARK: - What elections need too
 
 extension Draft {
-    /// Looks up a partition and its topic.
+    /// Looks up a partition that is to be reassigned, and its topic.
     func find(
         _ partition: TopicPartition
     ) throws(ClusterError) -> (TopicImage, PartitionImage) {
-        guard let topic = image.topics[partition.topic],
-            let image = topic.anyPartition(partition.partition.rawValue)
-        else { throw .unknownTopic(name: nil) }
+        guard let topic = image.topics[partition.topic] else {
+            throw .unknownPartition("Unable to find a topic named \(partition.topic).")
+        }
+        guard let image = topic.anyPartition(partition.partition.rawValue) else {
+            throw .unknownPartition(
+                "Unable to find partition \(topic.name):\(partition.partition).")
+        }
         return (topic, image)
     }
 

@@ -348,7 +348,7 @@ extension Draft {
             return .invalidRequest("Duplicate topic \(topic.name == nil ? "id" : "name").")
         }
         guard let image = found else {
-            return topic.name.map { .unknownTopic(name: $0) } ?? .unknownTopicID(topic.id)
+            return topic.name == nil ? .unknownTopicID(topic.id) : .unknownTopic(name: nil)
         }
         guard mentions.byID[image.id] == 1 else {
             return .invalidRequest(

@@ -62,12 +62,14 @@ extension GroupError {
     /// The refusal of a request for a group of this type, where the id belongs to no group or to one of another type.
     static func noGroup(_ id: String, ofType type: String, found: Group?) -> GroupError {
         .explained(
-            .groupIdNotFound, "Group \(id) \(found == nil ? "not found" : "is not a \(type) group").")
+            .groupIdNotFound,
+            "Group \(id) \(found == nil ? "not found" : "is not a \(type) group").")
     }
 
     /// The refusal of a consumer of KIP-848 that cannot convert a running classic group.
     static func noUpgrade(of id: String, because reason: String) -> GroupError {
         .explained(
-            .groupIdNotFound, "Cannot upgrade classic group \(id) to consumer group because \(reason).")
+            .groupIdNotFound,
+            "Cannot upgrade classic group \(id) to consumer group because \(reason).")
     }
 }

@@ -9,6 +9,8 @@ package enum ClusterError: Error, Equatable, Sendable {
     case invalidTopicName(String)
     case topicExists(name: String)
     case unknownTopic(name: String?)
+    /// A request about single partitions names one that does not exist.
+    case unknownPartition(String)
     case unknownTopicID(Uuid)
     case topicDeletionDisabled
     case invalidPartitions(String)
@@ -63,19 +65,19 @@ package enum ClusterError: Error, Equatable, Sendable {
             .invalidReplicaAssignment(let sentence), .invalidConfig(let sentence),
             .invalidUpdateVersion(let sentence), .policyViolation(let sentence),
             .invalidRegistration(let sentence), .unacceptableCredential(let sentence),
-            .alteredTwice(let sentence),
+            .alteredTwice(let sentence), .unknownPartition(let sentence),
             .unsupported(let sentence), .storage(let sentence):
             sentence
         case .topicExists(let name): "Topic '\(name)' already exists."
         case .unknownTopic(let name):
             name.map { "The topic '\($0)' does not exist." }
                 ?? "This server does not host this topic-partition."
-        case .unknownTopicID(let id): "This server does not host topic ID \(id)."
+        case .unknownTopicID: "This server does not host this topic ID."
         case .topicDeletionDisabled: "Topic deletion is disabled."
         case .throttled: "The throttling quota has been exceeded."
         case .staleBrokerEpoch: "The broker has registered anew since."
-        case .brokerNotRegistered(let id): "Broker id \(id) is not registered."
         case .controllerNotRegistered(let id): "Controller ID \(id) is not currently registered."
+        case .brokerNotRegistered(let id): "Broker ID \(id) is not currently registered"
         case .duplicateBroker:
             "Another broker is registered with that broker id. If the broker was recently restarted "
                 + "this should self-resolve once the heartbeat manager expires the broker's session."

@@ -358,7 +358,7 @@ extension Replica.State {
 
     /// Refuses a request with another leader epoch than ours; -1 is not compared (F-9).
     func check(_ currentLeaderEpoch: LeaderEpoch) throws(ReplicaError) {
-        guard currentLeaderEpoch.rawValue >= 0 else { return }
+        guard currentLeaderEpoch != .none else { return }
         guard currentLeaderEpoch >= leaderEpoch else {
             throw .fencedLeaderEpoch(epoch: leaderEpoch)
         }

@@ -159,7 +159,7 @@ import Testing
         #expect(
             try errors([
                 .init(name: "none"), .init(name: nil, id: unknown), .init(name: nil, id: two.id),
-            ]) == [.unknownTopic(name: "none"), .unknownTopicID(unknown), nil])
+            ]) == [.unknownTopic(name: nil), .unknownTopicID(unknown), nil])
         #expect(world.broker.image.topics.sortedNames == ["one"])
     }
 

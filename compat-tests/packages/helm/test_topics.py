@@ -61,7 +61,7 @@ def test_topics_grow_and_changes_that_delete_are_refused(release):
     assert "a.cache has 3 replicas" in log, log
     smaller = ORDERS | {"config": {"retention.bytes": 10**12}}
     log = release.refuse("has retention.bytes=-1", topics=[smaller, CACHE, {"name": "b", "config": {"a": 1}}, {"name": "c"}])
-    assert "has cleanup.policy=compact" in log and "Unknown config name: a" in log, log
+    assert "has cleanup.policy=compact" in log and "Unknown topic config name: a" in log, log
     assert described(release) == grown | {"c": (1, {3}, {})}
 
     shorter = [ORDERS | {"config": {"retention.ms": "13d"}}]

@@ -38,8 +38,11 @@ package struct ConfigProviders {
     var settingNames: [String] {
         names.flatMap { provider in
             let prefix: String = "\(Self.setting).\(provider)."
-            let isOfVariables: Bool = kind(of: provider) == Self.classPrefix + "EnvVarConfigProvider"
-            return [prefix + "class", prefix + (isOfVariables ? Self.patternLimit : Self.pathLimit)]
+            let isOfVariables: Bool =
+                kind(of: provider) == Self.classPrefix + "EnvVarConfigProvider"
+            return [
+                prefix + "class", prefix + (isOfVariables ? Self.patternLimit : Self.pathLimit),
+            ]
         }
     }
 

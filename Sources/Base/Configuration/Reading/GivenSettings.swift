@@ -77,7 +77,9 @@ package struct GivenSettings: Sendable {
     /// Replaces the references to the providers of `config.providers`, in the values that hold.
     private mutating func resolveReferences(_ environment: [String: String]) {
         let providers: ConfigProviders = ConfigProviders(values, environment: environment)
-        for (key, origin) in origins.filter({ ConfigProviders.isOfProvider($0.key) }).sorted(by: { $0.key < $1.key })
+        for (key, origin) in origins.filter({ ConfigProviders.isOfProvider($0.key) }).sorted(by: {
+            $0.key < $1.key
+        })
         where !providers.settingNames.contains(key) {
             warn(ofUnknown: key, from: origin, among: providers.settingNames)
         }
@@ -183,7 +185,9 @@ package struct GivenSettings: Sendable {
         }
     }
 
-    private mutating func warn(ofUnknown key: String, from origin: SettingOrigin, among names: [String]) {
+    private mutating func warn(
+        ofUnknown key: String, from origin: SettingOrigin, among names: [String]
+    ) {
         let near = nearest(to: key, among: names)
         var name = key
         // Such a name can be a line of a private key that was wrapped without a backslash.

@@ -1,7 +1,7 @@
 /// Why a setting was refused.
 package enum SettingError: Error, Equatable, Sendable {
-    /// No setting has this name; `suggestion` is one that looks like it.
-    case unknown(String, suggestion: String?)
+    /// No setting has this name; `suggestion` is one that looks like it, and `noun` is what Kafka calls such a name.
+    case unknown(String, suggestion: String?, noun: String = "topic config name")
     /// The setting does not take this value; `allowed` describes the values that it takes.
     case badValue(String, value: String?, allowed: String)
     /// The value is not allowed together with those of other settings, or not offered.
@@ -25,7 +25,7 @@ package enum SettingError: Error, Equatable, Sendable {
     package var names: [String] {
         switch self {
         case .conflict(let names, _): names
-        case .unknown(let name, _), .badValue(let name, _, _), .readOnly(let name),
+        case .unknown(let name, _, _), .badValue(let name, _, _), .readOnly(let name),
             .perBroker(let name), .needsListenerPrefix(let name), .twice(let name),
             .missingValue(let name), .notAList(let name), .tooLong(let name):
             [name]
@@ -35,25 +35,25 @@ package enum SettingError: Error, Equatable, Sendable {
     /// One sentence that names the setting, the value and the values that are allowed.
     package var message: String {
         switch self {
-        case .unknown(let name, let suggestion):
-            "Unknown config name: \(name)" + (suggestion.map { " (did you mean \($0)?)" } ?? "")
+        case .unknown(let name, let suggestion, let noun):
+            "Unknown \(noun): \(name)" + (suggestion.map { " (did you mean \($0)?)" } ?? "")
         case .badValue(let name, let value, let allowed):
             "Invalid value \(value ?? "null") for configuration \(name): it must be \(allowed)"
         case .conflict(_, let sentence):
             sentence
         case .readOnly(let name):
-            "Cannot update these configs dynamically: \(name)"
+            "Cannot update these configs dynamically: [\(name)]"
         case .perBroker(let name):
-            "Cannot update these configs at default cluster level, they are per broker: \(name)"
+            "Cannot update these configs at default cluster level, broker id must be specified: [\(name)]"
         case .needsListenerPrefix(let name):
             "These security configs can be dynamically updated only per-listener "
-                + "using the listener prefix: \(name)"
+                + "using the listener prefix: [\(name)]"
         case .twice(let name):
-            "The request names the config \(name) twice"
+            "Error due to duplicate config keys: \(name)"
         case .missingValue(let name):
-            "Null value not supported for: \(name)"
+            "Null value not supported for : \(name)"
         case .notAList(let name):
-            "Can't APPEND to or SUBTRACT from the key \(name), which is not a list"
+            "Can't APPEND or SUBTRACT to key \(name) because its type is not LIST."
         case .tooLong(let name):
             "The value of \(name) is longer than 32767 bytes"
         }

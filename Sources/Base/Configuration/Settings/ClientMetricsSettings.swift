@@ -66,7 +66,9 @@ package enum ClientMetricsSettings {
 
     private static func known(_ name: String) throws(SettingError) -> Setting {
         guard let setting = row(name) else {
-            throw .unknown(name, suggestion: nearest(to: name, among: all.map(\.name)))
+            throw .unknown(
+                name, suggestion: nearest(to: name, among: all.map(\.name)),
+                noun: "client metrics configuration")
         }
         return setting
     }

@@ -1,3 +1,5 @@
+import Encoding
+
 extension TopicSettings {
     /// The settings of a topic with value, source and what would hold otherwise.
     ///
@@ -50,11 +52,11 @@ private func describe(
             (implied, overrides[implied], .fallback),
             (name, definition.impliedDefault(of: name), .fallback),
         ]
-        let all: [Candidate] =
-            own.compactMap { name, text, source in
-                text.map { Candidate(name: name, text: $0, isConverted: false, source: source) }
-            } + candidates(setting.synonyms, in: broker)
-        return ResolvedSetting(setting, candidates: all, fallback: setting.fallback)
+        let given: [Candidate] = own.compactMap { name, text, source in
+            text.map { Candidate(.init(name), text: setting.canonical($0), source: source) }
+        }
+        return ResolvedSetting(
+            setting, own: given, inherited: candidates(setting.synonyms, in: broker))
     }
 }
 
@@ -62,7 +64,7 @@ extension BrokerSettings {
     /// The settings of a broker with value, source and what would hold otherwise.
     ///
     /// Those named; nil for all. The names for single listeners that were set are there too, and unknown names that
-    /// were set while the broker ran.
+    /// were set while the broker ran. Those of ``unlisted`` are there only if they are set or named.
     package static func describe(
         _ names: [String]?, layers: BrokerLayers
     ) -> [ResolvedSetting] {
@@ -70,30 +72,49 @@ extension BrokerSettings {
         let others = set.keys.filter { row($0)?.name != $0 }.sorted().compactMap {
             find($0, in: set)
         }
-        return chosen(names, from: all + others, by: { find($0, in: set) })
+        let listed: [Setting] = all.filter { setting in
+            !unlisted.contains(setting.name)
+                || layers.bySource.contains { $0.values[setting.name] != nil }
+        }
+        return chosen(names, from: listed + others, by: { find($0, in: set) })
             .map { setting in
                 let synonyms = [.init(setting.name)] + olderNames(of: setting.name)
                 let found = candidates(synonyms, in: layers)
                 // A value under a coarser name is that name's; this one then has none (as in Kafka).
-                let own = Array(found.drop { $0.name != setting.name })
-                return ResolvedSetting(setting, candidates: own, fallback: setting.fallback)
+                let own = Array(found.drop { $0.synonym.name != setting.name })
+                return ResolvedSetting(setting, own: own, inherited: [])
             }
     }
 
-    /// The settings that are set for all brokers.
+    /// The settings that Kafka describes only if they are set: the throttles, and those that it calls internal.
+    package static let unlisted: Set<String> = [
+        "leader.replication.throttled.rate", "follower.replication.throttled.rate",
+        "replica.alter.log.dirs.io.max.bytes.per.second", "controller.performance.sample.period.ms",
+        "controller.performance.always.log.threshold.ms", "server.max.startup.time.ms",
+        "internal.metadata.log.segment.bytes", "internal.metadata.max.batch.size.in.bytes",
+        "internal.metadata.max.fetch.size.in.bytes", "internal.metadata.delete.delay.millis",
+        "unstable.api.versions.enable", "unstable.feature.versions.enable",
+        "log.initial.task.delay.ms", "unclean.leader.election.interval.ms",
+        "group.consumer.regex.refresh.interval.ms", "group.share.initialize.retry.interval.ms",
+        "group.share.enable", "group.share.persister.class.name",
+        "share.coordinator.state.topic.prune.interval.ms",
+        "share.coordinator.cold.partition.snapshot.interval.ms",
+        "producer.id.expiration.check.interval.ms", "remote.log.manager.task.retry.backoff.ms",
+        "remote.log.manager.task.retry.backoff.max.ms", "remote.log.manager.task.retry.jitter",
+    ]
+
+    /// The settings that are set for all brokers, as they were typed.
     package static func describeDefaults(
         _ names: [String]?, cluster: [String: String]
     ) -> [ResolvedSetting] {
         chosen(names ?? cluster.keys.sorted(), from: [], by: { find($0, in: cluster) })
             .compactMap { setting in
                 cluster[setting.name].map { text in
-                    ResolvedSetting(
-                        setting,
-                        candidates: [
-                            Candidate(
-                                name: setting.name, text: text, isConverted: false,
-                                source: .dynamicCluster)
-                        ], fallback: nil)
+                    let value: String? = setting.isSensitive ? nil : text
+                    return ResolvedSetting(
+                        setting: setting, value: value, source: .dynamicCluster,
+                        synonyms: [.init(name: setting.name, value: value, source: .dynamicCluster)]
+                    )
                 }
             }
     }
@@ -126,11 +147,16 @@ extension Setting {
 
 /// A layer's value under one name.
 private struct Candidate {
-    let name: String
+    let synonym: Setting.Synonym
+    /// In the unit of that name.
     let text: String
-    /// Whether the name counts in another unit than the setting.
-    let isConverted: Bool
     let source: ConfigSource
+
+    init(_ synonym: Setting.Synonym, text: String, source: ConfigSource) {
+        self.synonym = synonym
+        self.text = text
+        self.source = source
+    }
 }
 
 /// The values of all layers under the names, the rows' defaults last.
@@ -144,27 +170,35 @@ private func candidates(_ synonyms: [Setting.Synonym], in broker: BrokerLayers) 
         BrokerSettings.row(synonym.name)?.fallback.map { ($0, synonym, ConfigSource.fallback) }
     }
     return (layers + fallbacks).map { text, synonym, source in
-        Candidate(
-            name: synonym.name, text: synonym.converted(text), isConverted: synonym.factor != 1,
-            source: source)
+        Candidate(synonym, text: text, source: source)
     }
 }
 
 extension ResolvedSetting {
-    /// Where the strongest value has another unit, no synonyms are told: their values would not
-    /// be the setting's.
-    fileprivate init(_ setting: Setting, candidates: [Candidate], fallback: String?) {
+    /// As in Kafka, the synonyms of the brokers begin at the setting's main name, so the first has the setting's unit.
+    fileprivate init(_ setting: Setting, own: [Candidate], inherited: [Candidate]) {
         self.setting = setting
-        let isSecret = setting.isSensitive
-        value = isSecret ? nil : candidates.first?.text ?? fallback
-        source = candidates.first?.source ?? .fallback
-        let isConverted = candidates.first?.isConverted ?? false
-        synonyms =
-            isConverted
-            ? []
-            : candidates.filter { !$0.isConverted }.map {
-                Synonym(name: $0.name, value: isSecret ? nil : $0.text, source: $0.source)
-            }
+        let isSecret: Bool = setting.isSensitive
+        let first: Candidate? = own.first ?? inherited.first
+        let text: String? = first.map { $0.synonym.converted($0.text) } ?? setting.fallback
+        value = isSecret ? nil : text.map(setting.canonical)
+        source = first?.source ?? .fallback
+        synonyms = (own + inherited.drop { $0.synonym.name != setting.synonyms.first?.name }).map {
+            Synonym(name: $0.synonym.name, value: isSecret ? nil : $0.text, source: $0.source)
+        }
+    }
+}
+
+extension Setting {
+    /// A value in the spelling in which Kafka describes it: `True` is `true`, and `a, b` is `a,b`.
+    fileprivate func canonical(_ text: String) -> String {
+        switch kind {
+        case .boolean: boolean(text).map(String.init) ?? text
+        case .int, .short, .long: Int64(text).map(String.init) ?? text
+        case .double: Double(text)?.javaText ?? text
+        case .list: listItems(text).joined(separator: ",")
+        case .string, .class, .password, .unknown: text
+        }
     }
 }
 

@@ -43,7 +43,7 @@ package enum GroupSettings {
         for (name, value) in result {
             try check(name, value, broker)
         }
-        for kind in ["share", "streams"] {
+        for kind in ["consumer", "share", "streams"] {
             try checkOrder(
                 kind + ".heartbeat.interval.ms", kind + ".session.timeout.ms", result, broker)
         }
@@ -64,7 +64,9 @@ package enum GroupSettings {
 
     private static func known(_ name: String) throws(SettingError) -> Setting {
         guard let setting = row(name) else {
-            throw .unknown(name, suggestion: nearest(to: name, among: all.map(\.name)))
+            throw .unknown(
+                name, suggestion: nearest(to: name, among: all.map(\.name)),
+                noun: "group config name")
         }
         return setting
     }

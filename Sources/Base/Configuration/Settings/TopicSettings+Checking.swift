@@ -9,7 +9,7 @@ extension TopicSettings {
         for (name, value) in overrides.sorted(by: { $0.key < $1.key }) {
             let setting = try row(ofOverride: name)
             guard let value else {
-                throw .badValue(name, value: nil, allowed: setting.allowedInWords)
+                throw .conflict([name], "Null value not supported for topic configs: \(name)")
             }
             result[name] = try setting.check(value)
         }

@@ -73,7 +73,9 @@ final class NodeStorage: Sendable {
 
     /// Notes the directory for a replica that is still to come; a restart forgets it.
     func wish(_ path: String, for partition: TopicPartition) {
-        let directory: HostedDirectory? = directories.first { $0.takesPartitions && $0.path == path }
+        let directory: HostedDirectory? = directories.first {
+            $0.takesPartitions && $0.path == path
+        }
         wishes.withLock {
             if $0.count < Self.maxWishes || $0[partition] != nil { $0[partition] = directory }
         }

@@ -6,9 +6,10 @@ extension TopicRules {
     /// Checks the settings of a new or an altered topic.
     func check(_ change: Proposal) throws(SettingError) {
         let new: TopicConfiguration = change.new
-        try checkOrder(
-            "min.compaction.lag.ms", new.minCompactionLagMs, "max.compaction.lag.ms",
-            new.maxCompactionLagMs, new.minCompactionLagMs <= new.maxCompactionLagMs)
+        try require(
+            new.minCompactionLagMs <= new.maxCompactionLagMs,
+            "conflict topic config setting min.compaction.lag.ms (\(new.minCompactionLagMs)) > max.compaction.lag.ms (\(new.maxCompactionLagMs))"
+        )
         try require(
             new.validation.isOn || !new.validation.checksPayloads,
             "strom.payload.validation=true needs confluent.value.schema.validation=true or confluent.key.schema.validation=true"
@@ -89,30 +90,24 @@ extension TopicRules {
         guard new.remoteStorageEnable else {
             return try require(
                 change.old?.remoteStorageEnable != true || new.remoteLogDeleteOnDisable,
-                "remote.storage.enable=false needs remote.log.delete.on.disable=true. To keep the segments in the object "
-                    + "store, leave it true and set remote.log.copy.disable=true")
+                "It is invalid to disable remote storage without deleting remote data. If you want to keep the remote data and "
+                    + "turn to read only, please set `remote.storage.enable=true,remote.log.copy.disable=true`. If you want to disable "
+                    + "remote storage and delete all remote data, please set `remote.storage.enable=false,remote.log.delete.on.disable=true`."
+            )
         }
         let name: String = change.backing.tieringSetting
         let given: [String: String] = draft.configuration.layers.given
         let hasStore: Bool = given["strom.tier"]?.isEmpty == false
         try require(
             hasStore || given["remote.log.storage.system.enable"]?.lowercased() == "true",
-            "\(name) needs an object store on the brokers: strom.tier=s3://BUCKET/PREFIX or strom.tier=file:///FOLDER"
+            "Tiered Storage functionality is disabled in the broker. \(name) needs an object store on the brokers: strom.tier=s3://BUCKET/PREFIX or strom.tier=file:///FOLDER"
         )
         try require(
             !new.isCompacted || new.copiesToTier,
             "remote.log.copy.disable=true needs cleanup.policy=delete, because a tiered topic is compacted in the object store"
         )
-        // A local limit of -2 means the total one, and -1 means none.
-        func fits(_ local: Int64, _ whole: Int64) -> Bool {
-            local == -2 || whole == -1 || (local != -1 && local <= whole)
-        }
-        try checkOrder(
-            "local.retention.ms", new.localRetentionMs, "retention.ms", new.retentionMs,
-            fits(new.localRetentionMs, new.retention.milliseconds))
-        try checkOrder(
-            "local.retention.bytes", new.localRetentionBytes, "retention.bytes", new.retentionBytes,
-            fits(new.localRetentionBytes, new.retention.bytes))
+        try checkLocalLimit("ms", new.localRetentionMs, new.retention.milliseconds, of: change)
+        try checkLocalLimit("bytes", new.localRetentionBytes, new.retention.bytes, of: change)
         try checkStore(of: change, hasStore: hasStore)
         // Coordinators load a partition with a disk from that disk alone.
         try require(
@@ -131,10 +126,28 @@ extension TopicRules {
         }
     }
 
-    private func checkOrder(
-        _ least: String, _ minValue: Int64, _ most: String, _ maxValue: Int64, _ isGood: Bool
-    ) throws(SettingError) {
-        try require(isGood, "\(least) (\(minValue)) must not be greater than \(most) (\(maxValue))")
+    /// A local limit of -2 means the total one, and -1 means none.
+    ///
+    /// While nothing is copied, a shorter local limit has no effect. So none may be given then, but a topic keeps the one
+    /// that it has, for the time when copying goes on.
+    private func checkLocalLimit(
+        _ unit: String, _ local: Int64, _ whole: Int64, of change: Proposal
+    )
+        throws(SettingError)
+    {
+        guard local != -2, local != whole else { return }
+        let name: String = "local.retention.\(unit)"
+        try require(
+            whole < 0 || 0...whole ~= local,
+            "Invalid value \(local) for configuration \(name): Value must not be "
+                + (local == -1
+                    ? "-1 as retention.\(unit) value is set as \(whole)."
+                    : "more than retention.\(unit) property value: \(whole)"))
+        try require(
+            change.new.copiesToTier || change.old != nil && !change.changes(name),
+            "When `remote.log.copy.disable` is set to true, the `\(name)` and `retention.\(unit)` must be set to the "
+                + "identical value because there will be no more logs copied to the remote storage."
+        )
     }
 }
 

@@ -200,7 +200,9 @@ extension ClassicGroup {
     ///
     /// A leader that cannot skip the assignment is told that `leaderID` leads. Java's consumer watches for new
     /// partitions only if it knows that it leads.
-    func answer(for member: Member, returningTo request: JoinRequest, leaderID: String) -> JoinAnswer {
+    func answer(for member: Member, returningTo request: JoinRequest, leaderID: String)
+        -> JoinAnswer
+    {
         var answer: JoinAnswer = answer(for: member)
         guard member.id == self.leaderID else { return answer }
         if request.canSkipAssignment {

@@ -40,6 +40,11 @@ package struct DelegationToken: Equatable, Sendable {
     package func isManaged(by principal: Principal) -> Bool {
         owner == principal || renewers.contains(principal)
     }
+
+    /// Whether the principal is its owner, its requester or one of its renewers, by whom it is found.
+    package func concerns(_ principal: Principal) -> Bool {
+        isManaged(by: principal) || requester == principal
+    }
 }
 
 extension MetadataImage {

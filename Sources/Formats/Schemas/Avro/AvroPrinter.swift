@@ -155,14 +155,6 @@ struct AvroPrinter {
             return text == "-0" ? "0" : text
         }
         guard let number = Double(text), number.isFinite else { return text }
-        guard number != 0, number.magnitude < 1e-3 || number.magnitude >= 1e7,
-            let decimal = DecimalNumber(number.description)
-        else { return number.description }
-        let digits = decimal.digits.map { $0 + 0x30 }
-        let zeros = digits.reversed().prefix { $0 == 0x30 }.count
-        let rest = String(decoding: digits.dropLast(zeros).dropFirst(), as: UTF8.self)
-        let exponent = digits.count - 1 - decimal.scale
-        return
-            "\(number < 0 ? "-" : "")\(decimal.digits[0]).\(rest.isEmpty ? "0" : rest)E\(exponent)"
+        return number.javaText
     }
 }

@@ -63,8 +63,10 @@ package enum AlterReplicaLogDirs: Api {
         if let replica { return context.broker.mover.move(replica, to: path) }
         if TopicName.validationError(about: topic) == nil {
             context.broker.directories.wish(
-                path, for: TopicPartition(topic: topic, partition: PartitionIndex(rawValue: partition)))
+                path,
+                for: TopicPartition(topic: topic, partition: PartitionIndex(rawValue: partition)))
         }
-        return image?.anyPartition(partition) == nil ? .unknownTopicOrPartition : .replicaNotAvailable
+        return image?.anyPartition(partition) == nil
+            ? .unknownTopicOrPartition : .replicaNotAvailable
     }
 }

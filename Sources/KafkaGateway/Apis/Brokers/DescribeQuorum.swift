@@ -1,3 +1,4 @@
+import Bytes
 import ClusterBroker
 import ClusterMetadata
 import ClusterRaft
@@ -25,6 +26,11 @@ package enum DescribeQuorum: Api {
         var described = Partition(quorum)
         described.observers.removeAll {
             context.image.isDecommissioned($0.replicaId, directories: [$0.replicaDirectoryId])
+        }
+        // Static voters are known by their ids alone (KIP-853).
+        for index in described.currentVoters.indices
+        where context.broker.quorum.view.kraftVersion == 0 {
+            described.currentVoters[index].replicaDirectoryId = .zero
         }
         var response = DescribeQuorumResponse()
         response.topics = request.topics.map { topic in

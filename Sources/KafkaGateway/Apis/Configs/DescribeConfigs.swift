@@ -90,9 +90,11 @@ package enum DescribeConfigs: Api {
                     "Unexpected broker id, expected \(context.broker.nodeID) or empty string, but "
                         + "received \(name)")
             }
-            return BrokerSettings.describe(names, layers: context.brokerLayers)
+            var layers: BrokerLayers = context.brokerLayers
+            for key in ["node.id", "broker.id"] { layers.derived[key] = name }
+            return BrokerSettings.describe(names, layers: layers)
         case .group:
-            guard !name.isEmpty else { throw .invalidRequest("The group id may not be empty.") }
+            guard !name.isEmpty else { throw .invalidRequest("Group name must not be empty") }
             return GroupSettings.describe(
                 names,
                 overrides: context.image.overrides(
@@ -100,7 +102,7 @@ package enum DescribeConfigs: Api {
                 broker: context.brokerLayers)
         case .clientMetrics:
             guard !name.isEmpty else {
-                throw .invalidRequest("The name of a subscription may not be empty.")
+                throw .invalidRequest("Client metrics subscription name must not be empty")
             }
             return ClientMetricsSettings.describe(
                 names, overrides: context.image.overrides(of: ConfigResource(.clientMetrics, name)))

@@ -8,7 +8,7 @@ extension ClusterError {
         case .invalidRequest: .invalidRequest
         case .invalidTopicName: .invalidTopicException
         case .topicExists: .topicAlreadyExists
-        case .unknownTopic: .unknownTopicOrPartition
+        case .unknownTopic, .unknownPartition: .unknownTopicOrPartition
         case .unknownTopicID: .unknownTopicId
         case .topicDeletionDisabled: .topicDeletionDisabled
         case .invalidPartitions: .invalidPartitions

@@ -135,7 +135,10 @@ struct FetchReading {
         _ target: FetchTarget, of topic: TopicImage, _ limits: Limits, into part: inout Part,
         in loop: LoopContext
     ) {
-        switch loop.route(topic, target.partition, allowsFollower: limits.allowsFollower) {
+        switch loop.route(
+            topic, target.partition, allowsFollower: limits.allowsFollower,
+            epoch: target.currentLeaderEpoch)
+        {
         case .refused(let error): part.error = error
         case .here(let replica):
             var request = request(for: target, limits)

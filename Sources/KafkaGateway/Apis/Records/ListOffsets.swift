@@ -187,7 +187,10 @@ package enum ListOffsets: Api {
             return refusal(.unsupportedVersion, of: asked)
         }
         let allowsFollower = request.replicaId == Replica.debuggingID
-        switch context.loop.route(topic, asked.partitionIndex, allowsFollower: allowsFollower) {
+        switch context.loop.route(
+            topic, asked.partitionIndex, allowsFollower: allowsFollower,
+            epoch: LeaderEpoch(rawValue: asked.currentLeaderEpoch))
+        {
         case .refused(let error):
             return refusal(error, of: asked)
         case .here(let replica):

@@ -36,13 +36,13 @@ package enum OffsetForLeaderEpoch: Api {
     ) -> Entry {
         var entry = Entry()
         entry.partition = asked.partition
-        switch context.loop.route(topic, asked.partition) {
+        let current = LeaderEpoch(rawValue: asked.currentLeaderEpoch)
+        switch context.loop.route(topic, asked.partition, epoch: current) {
         case .refused(let error):
             entry.errorCode = error.rawValue
         case .here(let replica):
             do throws(ReplicaError) {
                 let epoch = LeaderEpoch(rawValue: asked.leaderEpoch)
-                let current = LeaderEpoch(rawValue: asked.currentLeaderEpoch)
                 if asked.readerOffset >= 0 {
                     let position = ReaderPosition(
                         Offset(rawValue: asked.readerOffset),

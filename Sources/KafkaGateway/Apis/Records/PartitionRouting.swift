@@ -30,17 +30,21 @@ extension LoopContext {
     /// Returns the local replica of a partition, if the metadata image names this broker as the leader.
     ///
     /// The image may be outdated, so the replica checks its leadership again when it is used. With `allowsFollower` any
-    /// local replica will do (KIP-392).
+    /// local replica will do (KIP-392). A follower tells a client that names another `epoch` so, as the leader does (F-9).
     func route(
-        _ topic: TopicImage?, _ partition: Int32, allowsFollower: Bool = false
+        _ topic: TopicImage?, _ partition: Int32, allowsFollower: Bool = false,
+        epoch: LeaderEpoch = .none
     ) -> Route {
         guard let topic, let leader = topic.allPartitions.leader(of: partition) else {
             return .refused(.unknownTopicOrPartition)
         }
-        guard !isStale, leader == broker.nodeID || allowsFollower,
-            let replica = broker.replica(of: topic.id, partition)
+        guard !isStale, let replica = broker.replica(of: topic.id, partition) else {
+            return .refused(.notLeaderOrFollower)
+        }
+        guard leader != broker.nodeID, !allowsFollower else { return .here(replica) }
+        guard epoch != .none, let known = topic.anyPartition(partition)?.leaderEpoch, epoch != known
         else { return .refused(.notLeaderOrFollower) }
-        return .here(replica)
+        return .refused(epoch < known ? .fencedLeaderEpoch : .unknownLeaderEpoch)
     }
 }
 

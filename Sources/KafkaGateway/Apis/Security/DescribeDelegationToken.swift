@@ -5,7 +5,7 @@ package import KafkaProtocol
 import Security
 import Syscalls
 
-/// DescribeDelegationToken (key 41): the tokens that the client owns, can renew or has a permission to see (KIP-48).
+/// DescribeDelegationToken (key 41): the tokens that the client owns, has asked for, can renew or has a permission to see (KIP-48).
 ///
 /// - v3: who has asked for each (KIP-373)
 package enum DescribeDelegationToken: Api {
@@ -26,13 +26,13 @@ package enum DescribeDelegationToken: Api {
             Set(owners.map { Principal(type: $0.principalType, name: $0.principalName) })
         }
         response.tokens = context.image.tokens.filter { token in
-            (owners?.contains(token.owner) ?? true) && isVisible(token, in: context)
+            (owners?.contains(where: token.concerns) ?? true) && isVisible(token, in: context)
         }.map { described($0, secret) }
         return .reply(context.reply(response))
     }
 
     private static func isVisible(_ token: DelegationToken, in context: RequestContext) -> Bool {
-        guard !token.isManaged(by: context.connection.principal) else { return true }
+        guard !token.concerns(context.connection.principal) else { return true }
         guard let access = Access(context) else { return false }
         return access.allows(.describeTokens, token.owner.description, isAudited: false)
             || access.allows(.describe(.delegationToken), token.id, isAudited: false)

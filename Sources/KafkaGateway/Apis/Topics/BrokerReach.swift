@@ -8,12 +8,15 @@ struct BrokerReach {
     /// For each unfenced broker, whether it has an endpoint on the client's listener.
     private let live: [Int32: Bool]
     private let unreachable: ErrorCode
+    /// Whether the answer leaves out offline replicas, as version 0 of Metadata does (M-6).
+    let hidesOffline: Bool
 
     init(in context: RequestContext) {
         let listener = context.connection.listener
         live = context.image.brokers.filter { !$0.value.isFenced }
             .mapValues { $0.endpoint(named: listener) != nil }
         unreachable = context.version >= 6 ? .listenerNotFound : .leaderNotAvailable
+        hidesOffline = context.version == 0
     }
 
     /// Why this client cannot reach the leader: there is none (M-6), or not on its listener (M-7).

@@ -219,6 +219,11 @@ extension Metadata {
         partition.isrNodes = image.isr
         partition.offlineReplicas = reach.offlineReplicas(of: image)
         partition.leaderId = image.leader
+        if reach.hidesOffline, !partition.offlineReplicas.isEmpty {
+            partition.replicaNodes.removeAll(where: partition.offlineReplicas.contains)
+            partition.isrNodes.removeAll(where: partition.offlineReplicas.contains)
+            partition.errorCode = ErrorCode.replicaNotAvailable.rawValue
+        }
         if let error = reach.validationError(about: image.leader) {
             partition.leaderId = -1
             partition.errorCode = error.rawValue

@@ -41,7 +41,10 @@ package struct SettingChanges {
             if resource == .allBrokers, let broker = try client.metadata(of: []).brokers.first {
                 names += try client.configs(of: .broker(broker.nodeId)).map(\.name)
             }
-            return names
+            switch resource {
+            case .allBrokers, .broker: return names + BrokerSettings.unlisted.sorted()
+            default: return names
+            }
         } catch {
             guard error.isAnswer else { throw error }
             return nil

@@ -157,7 +157,8 @@ struct Get: ParsableCommand {
             while true {
                 do {
                     return try step()
-                } catch is KeyReader.Unfinished where answered == before && Instant.now() < deadline {
+                } catch is KeyReader.Unfinished where answered == before && Instant.now() < deadline
+                {
                     Thread.sleep(milliseconds: 100)
                 }
             }
@@ -181,7 +182,9 @@ struct Get: ParsableCommand {
             )
         }
         if let waitFor {
-            try awaitingIndex { try reader.wait(for: waitFor, timeoutMs: options.timeout.milliseconds) }
+            try awaitingIndex {
+                try reader.wait(for: waitFor, timeoutMs: options.timeout.milliseconds)
+            }
         }
         var missing: [String] = []
         if keys.isEmpty {
@@ -190,7 +193,8 @@ struct Get: ParsableCommand {
             var next: [UInt8]? = []
             while let cursor = next, printed < count ?? .max {
                 next = try awaitingIndex {
-                    try reader.page(search, at: cursor, limit: min((count ?? .max) - printed, 999), show)
+                    try reader.page(
+                        search, at: cursor, limit: min((count ?? .max) - printed, 999), show)
                 }
             }
         } else {

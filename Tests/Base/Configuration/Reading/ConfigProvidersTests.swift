@@ -99,7 +99,8 @@ import Testing
         let text = settings.map { "\($0)=\($1)\n" }.joined()
         let given = GivenSettings(flags: [], environment: [], file: ("file", text))
         #expect(given.warnings.count == 1)
-        #expect(given.warnings.first?.hasSuffix("config.providers.file.param.allowed.paths?") == true)
+        #expect(
+            given.warnings.first?.hasSuffix("config.providers.file.param.allowed.paths?") == true)
     }
 
     @Test func `a broker's settings are resolved from all sources, except those that are replaced`()

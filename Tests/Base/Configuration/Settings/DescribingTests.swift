@@ -85,7 +85,8 @@ struct DescribingTests {
         let login = "listener.name.a.plain.sasl.jaas.config"
         let layers = BrokerLayers(
             broker: [auth: "required"], given: [login: "secret", "unknown": "1"])
-        let own = BrokerSettings.describe(nil, layers: layers).dropFirst(BrokerSettings.all.count)
+        let own = BrokerSettings.describe(nil, layers: layers).dropFirst(
+            BrokerSettings.all.count - BrokerSettings.unlisted.count)
         #expect(own.map(\.setting.name) == [login, auth])
         #expect(own.map(\.value) == [nil, "required"])
         #expect(own.map(\.source) == [.staticBroker, .dynamicBroker])
