@@ -1,4 +1,4 @@
-import Configuration
+import ClusterCoordination
 import KafkaProtocol
 import LogEngine
 import Syscalls
@@ -6,6 +6,7 @@ import Testing
 
 @testable import ClusterFixtures
 @testable import ClusterGroups
+@testable import Configuration
 
 /// The group has committed the offset 5 in partition 0, which then gets the child 1 at its end 20.
 @Suite struct SwitchRefusalsTests {
