@@ -100,7 +100,7 @@ def test_confluents_variables(image, home):
         "KAFKA_LISTENER_SECURITY_PROTOCOL_MAP": "CLIENT:SASL_PLAINTEXT",
         "KAFKA_SASL_ENABLED_MECHANISMS": "PLAIN",
         "KAFKA_LISTENER_NAME_CLIENT_PLAIN_SASL_JAAS_CONFIG": f'org.apache.kafka.common.security.{MODULES["PLAIN"]} required \\\n'
-        + r'user_alice=\"app\u006ces\" \ user_bob="a\\"b" \' + "\n  ;\n",
+        + r'user_alice=\"app\u006ces\" \ user_bob="a\\"b"' + " \\\n  ;\n",
         "KAFKA_AUTHORIZER_CLASS_NAME": "kafka.security.authorizer.AclAuthorizer",
         "KAFKA_SSL_TRUSTSTORE_CREDENTIALS": "not-mounted",
     }
