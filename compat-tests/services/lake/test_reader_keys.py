@@ -151,6 +151,24 @@ def test_a_role_that_does_not_fit_the_store_stops_the_start(settings, complaint)
         pass
 
 
+def test_readers_get_the_region_of_the_bucket_and_the_token_service_keeps_its_own(broker_with, enter):
+    class Elsewhere(Cloud):
+        def answer(self, request):
+            if ("/us-east-2/sts/" if request.path == "/" else "/eu-west-1/s3/") in request.headers["Authorization"]:
+                return super().answer(request)
+            return 301, "", {"x-amz-bucket-region": "eu-west-1"}
+
+        def role(self, request):
+            return 200, "<R><AccessKeyId>a</AccessKeyId><SecretAccessKey>b</SecretAccessKey></R>"
+
+    cloud = enter(Elsewhere())
+    broker = broker_with([*HTTP, "strom.lake.store=s3://bucket/lake", f"strom.tier.endpoint={cloud.url}", "strom.tier.region=us-east-2",
+                          *cloud.settings(), ROLE, f"strom.lake.reader.sts.endpoint={cloud.url}"])
+    fill(broker, "t", "a")
+    config = answer(broker, f"{NAMESPACES}/live/tables/t", ASKS)["config"]
+    assert config["client.region"] == config["s3.region"] == "eu-west-1"
+
+
 def test_googles_token_is_downscoped_to_the_folder_of_the_table(broker_with, enter):
     cloud = enter(Cloud())
     broker = broker_with([
