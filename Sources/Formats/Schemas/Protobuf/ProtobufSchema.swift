@@ -34,6 +34,14 @@ package struct ProtobufSchema: Schema {
         file.root.keepsPositions(in: other.file.root)
     }
 
+    /// Whether it was given as a descriptor, whose messages have no place in a text.
+    package var isDescriptor: Bool { file.root.messages.allSatisfy { $0.location == nil } }
+
+    /// The canonical text without what Karapace loses when it stores a descriptor.
+    package var textKeptByKarapace: String {
+        ProtoPrinter.text(of: file.keptByKarapace, normalized: false)
+    }
+
     /// The bytes of the file's `FileDescriptorProto`.
     package var serializedDescriptor: [UInt8] { DescriptorWriter.bytes(of: file) }
 

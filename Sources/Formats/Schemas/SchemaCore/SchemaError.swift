@@ -39,3 +39,9 @@ extension JSON {
         }
     }
 }
+
+extension SchemaError {
+    /// How a new schema is registered in spite of its `Schema.flaw`.
+    package static let remedyForFlaws: String =
+        #"To register it anyway, set "validateNewSchemas": false in the subject's configuration"#
+}

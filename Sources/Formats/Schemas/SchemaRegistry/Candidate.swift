@@ -88,7 +88,25 @@ struct Candidate {
         guard !versions.isEmpty else { return nil }
         let guids = parsed.respellings(of: definition, schema, under: subject, in: state)
         let digest = schema.digest(normalized: normalizes)
-        return versions.last { isSame(as: $0, digest: digest, respellings: guids, &parsed) }
+        let found: Version? = versions.last {
+            isSame(as: $0, digest: digest, respellings: guids, &parsed)
+        }
+        let foreign: [Version] = versions.filter(\.schema.isForeign)
+        guard found == nil, !foreign.isEmpty, var reduced = asKarapaceStoresIt() else {
+            return found
+        }
+        return try reduced.match(among: foreign, &parsed)
+    }
+
+    /// The parsed text that Karapace would have stored for this descriptor; nil unless that loses something.
+    private func asKarapaceStoresIt() -> Candidate? {
+        guard let protobuf = schema as? ProtobufSchema, protobuf.isDescriptor,
+            protobuf.textKeptByKarapace != protobuf.canonicalText
+        else { return nil }
+        var reduced: Candidate = self
+        reduced.definition.text = protobuf.textKeptByKarapace
+        reduced.schema = nil
+        return (try? reduced.parse()) == nil ? nil : reduced
     }
 
     /// The ids that the schema has in the subject's context, with what they stand for.
@@ -129,7 +147,7 @@ struct Candidate {
         let schema = try parse()
         let level = config.level
         if let flaw = schema.flaw, config["validateNewSchemas"]?.boolean != false {
-            throw .unparsable(type: definition.type, flaw.description)
+            throw .unparsable(type: definition.type, "\(flaw). \(SchemaError.remedyForFlaws)")
         }
         if config["validateFields"]?.boolean == true {
             let reasons = try reservationsBroken(by: schema, after: versions.last)
@@ -143,8 +161,16 @@ struct Candidate {
         for version in level.compared(of: versions).reversed() {
             let old = try parsed.schema(of: version, in: state.table)
             do {
-                let reasons = try level.incompatibilities(
-                    of: ("the new schema", schema), after: [("version \(version.number)", old)])
+                let earlier: [(String, any Schema)] = [("version \(version.number)", old)]
+                var reasons = try level.incompatibilities(
+                    of: ("the new schema", schema), after: earlier)
+                // A map may follow the list of entries that Karapace has made of it.
+                if !reasons.isEmpty, version.schema.isForeign,
+                    let reduced = asKarapaceStoresIt()?.schema
+                {
+                    reasons = try level.incompatibilities(
+                        of: ("the new schema", reduced), after: earlier)
+                }
                 if !reasons.isEmpty { return reasons }
             } catch {
                 throw .invalidSchema(

@@ -76,18 +76,17 @@ struct Listing {
     }
 
     /// Lists the subjects that use a version's schema id; `withNumbers` adds the newest such version of each.
-    func holders(like version: Version, withNumbers: Bool) -> RegistryResponse {
+    func holders(like version: Version, withNumbers: Bool) -> [JSON] {
         var newest: [Subject: Int] = [:]
         for key in state.table.holders(of: version.id, in: version.subject.context) {
             guard let holder = state.table[key], call.shows(holder) else { continue }
             newest[key.subject] = max(newest[key.subject] ?? key.number, key.number)
         }
-        let items: [JSON] = newest.keys.sorted().filter(call.mayRead).map { subject in
+        return newest.keys.sorted().filter(call.mayRead).map { subject in
             let name = JSON.string(subject.description)
             return withNumbers
                 ? .object([("subject", name), ("version", JSON(newest[subject] ?? 0))]) : name
         }
-        return call.answer(listing: items)
     }
 
     /// The ids of a GUID in all contexts.

@@ -64,9 +64,16 @@ struct Presentation {
 
     /// The answer to a lookup by id or GUID, which names the version only if the request names a subject.
     var schema: [UInt8] {
-        let highest = call.has("fetchMaxId") ? state.highestID(in: version.subject.context) : nil
+        var tail: [(String, JSON)] = []
+        if call.has("includeSubjects") {
+            let subjects: [JSON] = Listing(call, state).holders(like: version, withNumbers: false)
+            tail.append(("subjects", .array(subjects)))
+        }
+        if call.has("fetchMaxId") {
+            tail.append(("maxId", JSON(state.highestID(in: version.subject.context))))
+        }
         return version.schema.body(
-            after: call["subject"] == nil ? [] : RecordKey.schema(version.key).members,
-            before: highest.map { [("maxId", JSON($0))] } ?? [])
+            after: call["subject"] == nil ? [] : RecordKey.schema(version.key).members, before: tail
+        )
     }
 }

@@ -1,4 +1,7 @@
 import Encoding
+import Protobuf
+import SchemaCore
+import SchemaFormats
 import Security
 
 /// Decides the registration of a schema under a subject.
@@ -80,10 +83,11 @@ struct Registration {
         _ sent: Candidate, as id: Int32, _ change: inout Change, _ parsed: inout ParsedSchemas
     ) throws(RegistryResponse) -> Version {
         var candidate = sent
-        let isParsed = (try? candidate.parse()) != nil
         let guid = sent.definition.guid
-        var schema = StoredSchema(
-            sent.definition, digest: isParsed && candidate.definition.guid == guid ? guid : nil)
+        let isRegular: Bool =
+            (try? candidate.parse()).map { !mayBeRespelled($0) } == true
+            && candidate.definition.guid == guid
+        var schema = StoredSchema(sent.definition, digest: isRegular ? guid : nil)
         if let known = state.table.schema(id, in: subject.context) {
             schema = sent.isExactly(known) ? known : try identify(&candidate, &parsed).schema
         }
@@ -92,6 +96,15 @@ struct Registration {
             schema: schema)
         try write(version, &change)
         return version
+    }
+
+    /// Whether Karapace may have made this schema of another, which its producers still send.
+    private func mayBeRespelled(_ schema: any Schema) -> Bool {
+        if let protobuf = schema as? ProtobufSchema {
+            return protobuf.textKeptByKarapace == schema.canonicalText
+        }
+        return definition.type == SchemaType.json.rawValue
+            && schema.normalizedText == schema.canonicalText
     }
 
     /// The existing versions that would satisfy the request if they have its schema.

@@ -112,8 +112,10 @@ package struct Registry: Sendable {
         case .listSchemas: return try list.schemas()
         case .listContexts: return list.contexts()
         case .listReferrers: return list.referrers(of: try search.version(evenIfDeleted: true))
-        case .subjectsOfID: return list.holders(like: try search.holderOfID(), withNumbers: false)
-        case .versionsOfID: return list.holders(like: try search.holderOfID(), withNumbers: true)
+        case .subjectsOfID, .versionsOfID:
+            return call.answer(
+                listing: list.holders(
+                    like: try search.holderOfID(), withNumbers: call.route.action == .versionsOfID))
         case .idsOfGUID: return list.ids(search.idsOfGUID())
         case .schemaOfID: return try show(search.holderOfID()) { $0.schema }
         case .textOfID: return try show(search.holderOfID()) { $0.text }

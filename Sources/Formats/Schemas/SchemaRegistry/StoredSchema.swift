@@ -14,7 +14,8 @@ final class StoredSchema: Sendable {
     let properties: JSON?
     /// Whether another registry may have written the record, so that its text may not be canonical.
     ///
-    /// Strom writes `md5` into each record, and Confluent only into those with metadata.
+    /// Strom writes `md5` into each record, except for an import whose text may be in another spelling.
+    /// Confluent writes it only into those with metadata.
     let isForeign: Bool
     /// Whether the same schema may have another canonical text than this one's text.
     let isIrregular: Bool

@@ -43,11 +43,13 @@ struct SchemaFile {
     func parsed(as type: SchemaType, references: [SchemaSource], isNew: Bool = true) throws(Failure)
         -> any Schema
     {
-        try named { () throws(SchemaError) in
-            let schema = try type.parse(text, references: references)
-            if isNew, let flaw = schema.flaw { throw flaw }
-            return schema
+        let schema: any Schema = try named { () throws(SchemaError) in
+            try type.parse(text, references: references)
         }
+        guard isNew, let flaw = schema.flaw else { return schema }
+        throw Failure(
+            "\(name): \(flaw)",
+            advice: "\(SchemaError.remedyForFlaws), and use `strom schema add --unparsed`.")
     }
 
     private func named<Value>(_ body: () throws(SchemaError) -> Value) throws(Failure) -> Value {

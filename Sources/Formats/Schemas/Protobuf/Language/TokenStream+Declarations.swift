@@ -29,26 +29,29 @@ extension TokenStream {
     /// Reads `1, 5 to 9, 100 to max`.
     mutating func ranges(_ numbers: ClosedRange<Int>) throws(SchemaError) -> [NumberRange] {
         var ranges: [NumberRange] = []
-        repeat {
-            let start = location
-            let first = try integer(in: numbers)
-            var last = first
-            if try take("to") { last = try take("max") ? numbers.upperBound : integer(in: numbers) }
-            ranges.append(NumberRange(first: first, last: last, location: start))
-        } while try take(",")
+        repeat { ranges.append(try range(numbers)) } while try take(",")
         return ranges
+    }
+
+    private mutating func range(_ numbers: ClosedRange<Int>) throws(SchemaError) -> NumberRange {
+        let start = location
+        let first = try integer(in: numbers)
+        var last = first
+        if try take("to") { last = try take("max") ? numbers.upperBound : integer(in: numbers) }
+        return NumberRange(first: first, last: last, location: start)
     }
 
     mutating func reserved(
         _ numbers: ClosedRange<Int>, _ syntax: Syntax, into reserved: inout Reserved
     ) throws(SchemaError) {
-        if token.kind == .word || token.kind == .string {
-            repeat {
+        // Unlike protoc, Karapace writes names behind numbers in one statement.
+        repeat {
+            if token.kind == .word || token.kind == .string {
                 reserved.names.append(try syntax.isEdition ? word() : String(utf8: string()))
-            } while try take(",")
-        } else {
-            reserved.ranges += try ranges(numbers)
-        }
+            } else {
+                reserved.ranges.append(try range(numbers))
+            }
+        } while try take(",")
         try expect(";")
     }
 

@@ -56,6 +56,22 @@ struct RegistryCopier {
         }
     }
 
+    /// Why the registry cannot parse a version that it has; nil if it can.
+    func problem(with version: Version) throws -> String? {
+        // A text that is stored as it is sent would be found without parsing.
+        let respelled: [(String, JSON)] = version.definition.map {
+            ($0, $0 == "schema" ? .string(($1.string ?? "") + " ") : $1)
+        }
+        do {
+            _ = try optional {
+                try ask("POST", Self.path("subjects", version.key.subject), respelled)
+            }
+            return nil
+        } catch RegistryError.refused(_, _, 42201, let message) {
+            return message
+        }
+    }
+
     /// - Returns: the GUID that the registry has given to an added version.
     func perform(_ step: ImportPlan.Step) throws -> String? {
         switch step {

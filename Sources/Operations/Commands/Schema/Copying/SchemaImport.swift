@@ -60,6 +60,7 @@ struct SchemaImport: ParsableCommand {
             Notice.print(
                 "the export has a read-only mode; `strom schema config --mode readwrite` ends it")
         }
+        if !dryRun.isOn { try reportUnparsed(of: source, copier) }
         try requireSameGUIDs(of: source, guids)
         let steps = plan.steps.map(\.description)
         let presentCount = source.versions.count - plan.newCount
@@ -73,6 +74,17 @@ struct SchemaImport: ParsableCommand {
                 ("new", JSON(plan.newCount)), ("present", JSON(presentCount)),
                 ("steps", .array(steps.map(JSON.string))),
             ]))
+    }
+
+    /// Names each live version that a producer finds only by sending the stored text, which need not be its own.
+    private func reportUnparsed(of source: RegistryContents, _ copier: RegistryCopier) throws {
+        for version in source.versions where !version.isDeleted {
+            guard let problem = try copier.problem(with: version) else { continue }
+            Notice.print(
+                "producers find \(version.key) only by its exact text; give the others "
+                    + "use.schema.id=\(version.id.number) and auto.register.schemas=false. \(problem)"
+            )
+        }
     }
 
     /// A GUID is the hash of a schema's text, so it differs if the registry has the schema in another spelling.
