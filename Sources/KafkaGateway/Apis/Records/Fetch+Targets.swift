@@ -19,7 +19,9 @@ extension Fetch {
                     topic: topic, partition: partition.partition,
                     offset: Offset(rawValue: partition.fetchOffset),
                     maxBytes: partition.partitionMaxBytes)
-                target.currentLeaderEpoch = LeaderEpoch(rawValue: partition.currentLeaderEpoch)
+                // In a Fetch alone, every negative epoch means none (F-9).
+                target.currentLeaderEpoch = LeaderEpoch(
+                    rawValue: max(partition.currentLeaderEpoch, -1))
                 target.lastFetchedEpoch = LeaderEpoch(rawValue: partition.lastFetchedEpoch)
                 target.highWatermark = Offset(rawValue: partition.highWatermark)
                 targets.append(target)
