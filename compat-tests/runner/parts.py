@@ -100,7 +100,7 @@ LONG = [
 NEAREST = {
     "Sources/Base/EventLoop": "gateway/wakeups",
     "Sources/Cluster/ClusterBroker": "cluster/nodes/test_directories.py cluster/nodes/test_forming.py cluster/nodes/test_late_metadata.py",
-    "Sources/Cluster/ClusterController": "cluster/nodes/test_elections.py cluster/nodes/test_placement.py",
+    "Sources/Cluster/ClusterController": "cluster/nodes/test_elections.py cluster/nodes/test_placement.py cluster/nodes/test_separate.py",
     "Sources/Cluster/ClusterGroups": "cluster/groups",
     "Sources/Cluster/ClusterRaft": "cluster/nodes/test_failover.py cluster/nodes/test_roles.py",
     "Sources/Cluster/ClusterReplication": "gateway/wakeups services/diskless/test_compatible.py",

@@ -10,7 +10,7 @@ package struct Registration: Sendable {
     package let endpoints: [Endpoint]
     package let rack: String?
     package let relayPorts: RelayPorts
-    package let settings: RegisteredSettings
+    package var settings: RegisteredSettings
     package let directories: [Uuid]
     /// The versions of the cluster's features that it can do.
     package let features: [SupportedFeature]

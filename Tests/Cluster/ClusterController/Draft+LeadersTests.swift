@@ -77,6 +77,24 @@ import Testing
         #expect(world.leaders("async") == [3])
     }
 
+    @Test
+    func `a crashed broker is doubted if its own file says that it does not wait for its disk`()
+        throws
+    {
+        let world = try MemberWorld(brokers: 1...3)
+        let topic = NewTopic(
+            name: "t", assignments: [(0, [2, 3])], configs: [("min.insync.replicas", "2")])
+        _ = try world.controller.createTopics([topic], now: world.now).value[0].result.get()
+        var registration = world.registration(2)
+        registration.settings = RegisteredSettings(lines: ["strom.durability=async"])
+        try world.succeed(with: registration)
+        _ = try world.beat(3, wantsFence: true)
+        _ = try world.beat(2)
+        try world.report("t", by: 2, .unsynced)
+        try world.awaitAnswers()
+        #expect(world.leaders("t") == [-1])
+    }
+
     @Test(arguments: [false, true])
     func `below the feature level a crashed broker stays eligible, unless it is Apache Kafka`(
         isKafka: Bool

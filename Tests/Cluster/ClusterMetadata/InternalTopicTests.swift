@@ -10,7 +10,7 @@ import Testing
     }
 
     private func settings(of topic: InternalTopic) -> [InternalTopic.Setting] {
-        [topic.partitionCount] + topic.configs.map(\.setting)
+        [topic.partitionCount, topic.replicationFactor] + topic.configs.map(\.setting)
     }
 
     @Test func `clients see each topic of a coordinator as internal`() throws {

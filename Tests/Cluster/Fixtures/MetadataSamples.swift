@@ -75,6 +75,7 @@ extension MetadataSample {
             $0.featureLevel = 29
         },
         MetadataSample(RegisterBrokerRecord.self) { record in
+            record.settings = ["strom.durability=async"]
             record.brokerId = 1
             record.incarnationId = Uuid(high: 1, low: 2)
             record.brokerEpoch = 3

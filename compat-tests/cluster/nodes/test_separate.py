@@ -3,6 +3,8 @@
 import signal
 import tempfile
 
+import requests
+from confluent_kafka import Producer
 from conformance.lib import wire
 from conformance.lib.broker import connect
 from conformance.lib.cluster import configure
@@ -14,8 +16,10 @@ from lib.diskless import small_disk
 
 from .partitions import copied, put
 
-INTERNAL = ["offsets.topic.num.partitions=1", "share.coordinator.state.topic.num.partitions=1"]
+INTERNAL = ["offsets.topic.num.partitions=1", "share.coordinator.state.topic.num.partitions=1",
+            "transaction.state.log.num.partitions=1"]
 OFTEN = ["log.retention.check.interval.ms=100", "log.initial.task.delay.ms=0", "log.cleaner.backoff.ms=100"]
+REGISTRY = ["strom.admin.listener=HTTP://127.0.0.1:0", "strom.admin.services=registry"]
 SHORT_SESSION = ["broker.session.timeout.ms=3000", "broker.heartbeat.interval.ms=300"]
 
 
@@ -26,6 +30,18 @@ def replica_counts(connection, topic):
         return [len(partition["ReplicaNodes"]) for partition in answer["Topics"][0]["Partitions"]]
 
     return until(listed, f"the topic {topic}")
+
+
+def begin_rescaling(broker, topic):
+    """Returns the producer whose open transaction puts the switch off."""
+    strom(broker, "topic", "create", topic, "--config", "cleanup.policy=compact", "--config", "strom.keys.partitioner=murmur2")
+    holder = Producer({"bootstrap.servers": broker.bootstrap, "transactional.id": "holder"})
+    holder.init_transactions(30)
+    holder.begin_transaction()
+    holder.produce(topic, key="key", value="value")
+    assert holder.flush(30) == 0
+    strom(broker, "topic", "rescale", topic, "--partitions", "2", "--no-wait")
+    return holder
 
 
 def test_the_brokers_settings_count_where_kafka_reads_them_on_brokers():
@@ -65,18 +81,23 @@ def test_a_topic_on_first_use_counts_against_the_quota_of_its_client():
 
 def test_without_a_controller_queues_deliver_and_a_disk_does_not_fill():
     with tempfile.TemporaryDirectory() as home, small_disk(home, 32):
-        file = [*INTERNAL, *OFTEN, *SHORT_SESSION, "log.segment.delete.delay.ms=0", "strom.admin.listener=HTTP://127.0.0.1:0"]
+        file = [*INTERNAL, *OFTEN, *SHORT_SESSION, "log.segment.delete.delay.ms=0", *REGISTRY]
         with separate(file, place=home) as (controller, broker), connect(to=broker.bootstrap) as connection:
             Queue(to=broker.bootstrap).put(1).worker().gets(counted(range(1)))
             queue = Queue(to=broker.bootstrap).put(2)
             copied(connection, [1], "events", {"retention.bytes": "1048576", "segment.bytes": "1048576"})
             copied(connection, [1], "keys", {"cleanup.policy": "compact", "segment.ms": "1", "min.cleanable.dirty.ratio": "0"})
-            strom(broker, "produce", "plain", text='{"id": 1}\n')
+            holder = begin_rescaling(broker, "customers")
             controller.end(signal.SIGKILL)
 
             queue.worker().gets(counted(range(2))).acknowledge((0, 0, REJECT), (1, 1, ACCEPT))
             assert connection.call("ListPartitionReassignments", 0, {"TimeoutMs": 10000, "Topics": None})["ErrorCode"] == 0
-            assert "id" in strom(broker, "table", "read", "plain")
+            position = {"Name": "customers", "Partitions": [{"PartitionIndex": 0, "CommittedOffset": 0}]}
+            answer = connection.call("OffsetCommit", 5, {"GroupId": "billing", "GenerationIdOrMemberEpoch": -1, "Topics": [position]})
+            assert answer["Topics"][0]["Partitions"][0]["ErrorCode"] == 0
+            holder.commit_transaction(30)
+            del holder
+            assert requests.get(f"http://{broker.admin}/subjects", auth=("node", "node-secret"), timeout=30).json() == []
 
             def write(mebibytes):
                 for _ in range(2 * mebibytes):

@@ -3,7 +3,8 @@ extension BrokerSettings {
     static let logs: [Setting] = [
         Setting(
             "num.partitions", .int, "1", in: .atLeast(1),
-            "Number of partitions of a new topic if the request does not set it."),
+            "Number of partitions of a new topic if the request does not set it. The controller's value counts, except for a topic that a broker with its own value creates on first use."
+        ),
         Setting(
             "log.dir", .list, "strom-data", in: .nonEmptyList,
             "Data directories, as in log.dirs. It has an effect only if log.dirs is not set."),

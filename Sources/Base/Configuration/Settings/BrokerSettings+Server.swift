@@ -57,7 +57,7 @@ extension BrokerSettings {
             "No effect. The broker always moves leadership to other brokers before it stops."),
         Setting(
             "delete.topic.enable", .boolean, "true",
-            "If false, the broker rejects requests to delete topics."),
+            "If false, the controller rejects requests to delete topics."),
         Setting(
             "compression.type", .string, "producer",
             in: .oneOf(["uncompressed", "zstd", "lz4", "snappy", "gzip", "producer"]),

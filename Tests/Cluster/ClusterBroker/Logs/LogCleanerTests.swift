@@ -58,6 +58,17 @@ import Testing
         #expect(replica.takeFault() == .recovered)
     }
 
+    @Test func `a log that becomes due during a round waits for the next one`() throws {
+        let world = try BrokerWorld()
+        let first = ["a", "b", "c"]
+        for topic in first { try makeDirty(topic, in: world) }
+        #expect(compact(world))
+        for topic in ["0", "d", "e", "z"] { try makeDirty(topic, in: world) }
+        for _ in 0..<2 { #expect(compact(world)) }
+        for topic in first { #expect(try world.replica(topic).cleanedTo != nil) }
+        #expect(compact(world))
+    }
+
     @Test func `a clock that jumps ahead by years has nothing compacted before its time`() throws {
         let world = try BrokerWorld()
         try makeDirty("t", lagMs: 86_400_000, in: world)

@@ -35,6 +35,17 @@ import Testing
         #expect(pauseDetector.mayBeSucceeded(by: 3, at: instant(30_001)))
     }
 
+    @Test func `a broker that stood still or lacks metadata has not lost its controller`() {
+        let pauseDetector = PauseDetector(limitMs: 9000)
+        pauseDetector.confirm(heartbeatSentAt: instant(0))
+        #expect(!pauseDetector.hasLostController(at: instant(9000)))
+        #expect(pauseDetector.hasLostController(at: instant(9001)))
+        pauseDetector.withdraw(true)
+        #expect(!pauseDetector.hasLostController(at: instant(9002)))
+        pauseDetector.withdraw(false)
+        #expect(!pauseDetector.hasLostController(at: instant(30_000)))
+    }
+
     @Test func `a loop with an older time does not end the pause for the others`() {
         let pauseDetector = PauseDetector(limitMs: 100)
         #expect(pauseDetector.check(at: instant(1000)))
