@@ -5,6 +5,7 @@ from .groups import NONE, needs, new_group, new_member_id, ready
 
 STALE, NO_SOURCE, MISPARTITIONED, NO_INTERNAL, SHUTDOWN, DELAYED = range(6)
 INVALID_TOPOLOGY = 130
+OF_GROUP = 8  # the source of a setting
 NO_TASKS = {"ActiveTasks": [], "StandbyTasks": [], "WarmupTasks": []}
 
 
@@ -15,7 +16,8 @@ def set_for(c, group, name, value):
 
     def known():
         asked = {"Resources": [{"ResourceType": 32, "ResourceName": group, "ConfigurationKeys": [key]}]}
-        assert c.call("DescribeConfigs", 1, asked)["Results"][0]["Configs"][0]["Value"] == str(value)
+        told = c.call("DescribeConfigs", 1, asked)["Results"][0]["Configs"][0]
+        assert (told["Value"], told["ConfigSource"]) == (str(value), OF_GROUP)
 
     eventually(known)
 
@@ -26,7 +28,10 @@ def begin(partitions=2, delay=0):
     c = ready(group)
     needs(c, "StreamsGroupHeartbeat", 0)
     set_for(c, group, "initial.rebalance.delay.ms", delay)
-    return c, c.create_topic(partitions), group
+    topic = c.create_topic(partitions)
+    # Kafka's coordinator learns of a topic after its leader does, but before the broker shows a later change.
+    set_for(c, group, "num.standby.replicas", 0)
+    return c, topic, group
 
 
 def part(*sources, stores=(), writes=(), reads=(), copartitioned=False, **fields):
