@@ -86,7 +86,7 @@ def test_no_schema_makes_a_reader_round_a_long_of_plain_json(api):
     alter(api, "stamps", modify=[column("n", "long")])
     assert sorted(read(api, "stamps")["n"].to_pylist()) == [2, 2**53 + 1]
     alter(api, "stamps", drop=["n"])
-    assert "would round" in alter(api, "stamps", 409, add=[column("n", "double")])["error"]["message"]
+    assert "would round" in alter(api, "stamps", 409, add=[column("n", "double")])["message"]
 
 
 def test_a_table_that_names_no_version_keeps_its_alterations(api):
