@@ -248,7 +248,7 @@ def test_every_writer_gives_a_default_only_to_a_column_that_it_does_not_name(api
     for row in {"id": 9}, {"id": 10, "unit": None}:
         package.write(f"http://{api.broker.admin}", name, [row])
     insert(api, name, 422, id=11, tier=None)
-    assert rows(api, name, "id", "unit", "tier")[0] == [(id, "kg" if id in (1, 4, 6, 8, 9) else None, "basic") for id in range(1, 11)]
+    assert sorted(rows(api, name, "id", "unit", "tier")[0]) == [(id, "kg" if id in (1, 4, 6, 8, 9) else None, "basic") for id in range(1, 11)]
 
 
 def test_a_default_replaces_no_value_of_a_merged_row(api):
