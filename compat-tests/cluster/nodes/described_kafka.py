@@ -19,6 +19,7 @@ class DescribedKafka(contextlib.ExitStack):
         self.clock = itertools.count(1000)
         self.settings: dict[str, str | None] = {}
         self.hidden: list[str] = []
+        self.level = 29
         self.in_sync = {node: [1, 2, 3] for node in (1, 2, 3)}
         # The values at which the progress of each node stops.
         self.voters: dict[int, dict] = {node: {} for node in (1, 2, 3)}
@@ -38,7 +39,7 @@ class DescribedKafka(contextlib.ExitStack):
         return server.server_address[1]
 
     def versions(self, _: dict) -> dict:
-        levels = {"metadata.version": 29, "kraft.version": 1}.items()
+        levels = {"metadata.version": self.level, "kraft.version": 1}.items()
         return {
             "ApiKeys": [{"ApiKey": key, "MaxVersion": most} for key, most in VERSIONS.items()],
             "SupportedFeatures": [{"Name": name, "MaxVersion": level} for name, level in levels],

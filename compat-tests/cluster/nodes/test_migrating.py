@@ -32,6 +32,9 @@ def test_migration_checked() -> None:
         worst = json.loads(run(kafka, "migrate check --json", 1).stdout)["findings"][0]
         assert (worst["verdict"], worst["check"], worst["subjects"]) == ("blocker", "rights", ["salaries"])
         assert step(kafka, "--wait", 1) == ("blocked", None)
+        assert "DeprecatedRequestsPerSec" not in run(kafka, "migrate check", 1).stdout
+        kafka.level = 21  # Kafka 3.9
+        assert "DeprecatedRequestsPerSec" in run(kafka, "migrate check", 1).stdout
 
 
 def test_migration_doubted() -> None:

@@ -320,3 +320,47 @@ def test_a_restore_finds_the_keys_that_only_a_parent_has_uploaded(tmp_path):
         api.broker.start()
         assert table_of(api, "lost") == {b"key %d" % n: b"new" if n < 20 else b"old" for n in range(40)}
         assert len(rows(api, "lost", "__key")[0]) == 40
+
+
+@pytest.mark.parametrize("protocol", ["classic", "consumer"])
+def test_an_exactly_once_application_processes_each_record_once(api, protocol):
+    """It has fetched the second wave before the switch, and commits it afterwards."""
+    create(api, topic := f"once_{protocol}", 1, *HASHED)
+    create(api, output := f"{topic}_out")
+    producer, refusals = producer_of(api, **{"transactional.id": topic}), []
+    producer.init_transactions(60)
+
+    def fetch(consumer, count):
+        found = []
+        until(lambda: found.extend(consumer.consume(count - len(found), 0.1)) or len(found) == count, "the records", 60)
+        return found
+
+    def process(consumer, records):
+        producer.begin_transaction()
+        for each in records:
+            producer.produce(output, each.key() + each.value())
+        ends = {each.partition(): each.offset() + 1 for each in records}
+        try:
+            producer.send_offsets_to_transaction([TopicPartition(topic, *each) for each in ends.items()], consumer.consumer_group_metadata(), 60)
+        except KafkaException as error:
+            refusals.append((error.args[0].name(), error.args[0].txn_requires_abort()))
+            return producer.abort_transaction(60)
+        return producer.commit_transaction(60)
+
+    settings = {"group.protocol": protocol, "enable.auto.commit": False}
+    with consumer_of(api, topic, **settings) as consumer:
+        consumer.subscribe([topic])
+        fill(api, topic, 20)
+        process(consumer, fetch(consumer, 20))
+        fill(api, topic, 20, "new")
+        held = fetch(consumer, 20)
+        rescale(api, topic, 2)
+        process(consumer, held)
+        assert refusals == [("ILLEGAL_GENERATION", True)]
+        consumer.seek(TopicPartition(topic, 0, 20))
+        process(consumer, fetch(consumer, sum(value == b"new" for _, _, _, value, _ in stored(api, topic))))
+    with consumer_of(api, topic, **settings) as consumer:
+        consumer.subscribe([topic])
+        process(consumer, fetch(consumer, 40 - len(stored(api, output))))
+    assert len(refusals) == 1
+    assert sorted(value for _, _, _, value, _ in stored(api, output)) == sorted(b"key %d%s" % (n, wave) for n in range(20) for wave in (b"old", b"new"))

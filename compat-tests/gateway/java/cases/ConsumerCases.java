@@ -1,8 +1,11 @@
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.CommitFailedException;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.consumer.SubscriptionPattern;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 
 import java.util.ArrayList;
@@ -47,6 +50,36 @@ final class ConsumerCases {
                     () ->
                             member.poll(Expect.TURN).isEmpty()
                                     && member.assignment().equals(matching));
+        }
+    }
+
+    static void testAConsumerPassesTheChangesThatATableIgnores(Brokers brokers) throws Exception {
+        NewTopic table = new NewTopic("firsts", 1, (short) 3);
+        brokers.admin
+                .createTopics(List.of(table.configs(Map.of("strom.merge", "first"))))
+                .all()
+                .get();
+        List<TopicPartition> partitions = List.of(new TopicPartition("firsts", 0));
+        for (String level : List.of("read_committed", "read_uncommitted")) {
+            try (KafkaProducer<String, String> producer = brokers.producer();
+                    KafkaConsumer<String, String> consumer =
+                            brokers.consumer("isolation.level=" + level)) {
+                consumer.assign(partitions);
+                List<String> keys = new ArrayList<>();
+                for (int change = 0; change < 3; change++) {
+                    long offset =
+                            producer.send(new ProducerRecord<>("firsts__in", "a", "{}"))
+                                    .get()
+                                    .offset();
+                    Expect.eventually(
+                            "it passes the change",
+                            () -> {
+                                consumer.poll(Expect.TURN).forEach(each -> keys.add(each.key()));
+                                return consumer.position(partitions.get(0)) == offset + 1;
+                            });
+                }
+                Expect.equal(List.of("a"), keys, "the rows");
+            }
         }
     }
 
