@@ -9,8 +9,8 @@ from cases.offsets import Transaction
 from lib import groups
 from lib.broker import connect, eventually, expect
 from lib.case import case, skip
-from lib.groups import FENCED_EPOCH, NO_GROUP, NONE, STALE_EPOCH, UNKNOWN_MEMBER, commit, committed, setting
-from lib.streams import DELAYED, SHUTDOWN, Thread, begin, described, part, set_for, settle, task_ids, tasks
+from lib.groups import FENCED_EPOCH, NO_GROUP, NONE, STALE_EPOCH, UNKNOWN_MEMBER, commit, committed, needs, setting
+from lib.streams import DELAYED, NO_TAGS, SHUTDOWN, Thread, begin, described, part, set_for, settle, task_ids, tasks
 
 
 def listed(c, group):
@@ -106,6 +106,55 @@ def endpoints():
         {"UserEndpoint": t.first["UserEndpoint"], "ActivePartitions": [{"Topic": topic, "Partitions": [p for _, p in t.active]}],
          "StandbyPartitions": [{"Topic": topic, "Partitions": [p for _, p in t.standby]}]} for t in threads]
     assert threads[0].beat(EndpointInformationEpoch=answer["EndpointInformationEpoch"])["PartitionsByUserEndpoint"] is None
+
+
+@case("N-14", "StreamsGroupHeartbeat 1 takes the offsets of tasks, and tells only its members of missing client tags")
+def heartbeat_1():
+    c, topic, group = begin()
+    needs(c, "StreamsGroupHeartbeat", 1)
+    set_for(c, group, "rack.aware.assignment.tags", "zone,shelf")
+    offsets = [{"SubtopologyId": "0", "Partition": 0, "Offset": 5}]
+    new = Thread(group, part(topic), version=1, TaskOffsets=offsets, TaskEndOffsets=offsets, ClientTags=[{"Key": "zone", "Value": "a"}])
+    answer = new.join()
+    assert (answer["TaskOffsetIntervalMs"], answer["AcceptableRecoveryLag"], answer["TopologyDescriptionRequired"]) == (60000, 10000, False)
+    assert len(new.active) == 2 and list(new.status) == [NO_TAGS] and "[shelf]" in new.status[NO_TAGS]
+    new.beat(TaskOffsets=offsets, ClientTags=[{"Key": key, "Value": "a"} for key in ("zone", "shelf")])
+    old = Thread(group, part(topic))
+    old.join()
+    assert NO_TAGS not in new.status | old.status
+
+
+@case("N-14", "StreamsGroupDescribe 1 names the assignor; without a plug-in no description is stored, and an update → 35")
+def describe_1():
+    c, topic, group = begin()
+    needs(c, "StreamsGroupDescribe", 1)
+    thread, = settle(Thread(group, part(topic), version=1))
+    for is_asked in False, True:
+        found = described(c, group, version=1, IncludeTopologyDescription=is_asked)
+        assert (found["AssignorName"], found["TopologyDescription"], found["TopologyDescriptionStatus"]) == ("sticky", None, int(is_asked))
+    update = {"GroupId": group, "MemberId": thread.id, "TopologyDescription": {"Subtopologies": [{"SubtopologyId": "0", "Nodes": [{"Name": "n"}]}]}}
+    expect(c.call("StreamsGroupTopologyDescriptionUpdate", 0, update)["ErrorCode"], groups.UNSUPPORTED)
+
+
+@case("N-15", "a static stream thread leaves with -2, and its successor gets its tasks without a rebalance; too early → 111, too late → 82")
+def static_members():
+    c, topic, group = begin()
+    needs(c, "StreamsGroupHeartbeat", 1)
+    old, new = (Thread(group, part(topic), version=1, InstanceId="i", ProcessId="p") for _ in range(2))
+    _, other = settle(old, Thread(group, part(topic)))
+    epoch, held = old.epoch, old.active
+    new.join(111)
+    old.beat(UNKNOWN_MEMBER, InstanceId="nobody")
+    assert old.beat(MemberEpoch=-2)["MemberEpoch"] == -2
+    other.confirm()
+    assert (other.epoch, len(other.active)) == (epoch, 1)
+    new.join(RebalanceTimeoutMs=50000)
+    assert (new.epoch, new.active) == (epoch, held)
+    old.beat(82, MemberEpoch=epoch)
+    found = described(c, group)
+    assert (found["GroupEpoch"], {m["MemberId"]: m["InstanceId"] for m in found["Members"]}) == (epoch, {new.id: "i", other.id: None})
+    new.leave()
+    other.until(lambda: len(other.active) == 2)
 
 
 @case("N-13", "a request to shut the application down reaches all members, until the group is empty")

@@ -21,19 +21,17 @@ def width(c, topic):
     return len(c.call("Metadata", 9, {"Topics": [{"Name": topic}], "AllowAutoTopicCreation": False})["Topics"][0]["Partitions"])
 
 
-@case("N-13", "a heartbeat that is incomplete or asks for what 4.2 lacks → 42, and makes no streams group")
+@case("N-13", "a heartbeat that is incomplete or asks for what Kafka lacks → 42, and makes no streams group")
 def invalid_requests():
     c, topic, group = begin()
     some = [{"SubtopologyId": "0", "Partitions": [0]}]
     thread = Thread(group, part(topic))
+    newer = [({"InstanceId": ""}, "InstanceId can't be empty."), ({"WarmupTasks": some}, "WarmupTasks must be empty when (re-)joining.")]
     for fields, message in [
+        *(newer if c.versions()["StreamsGroupHeartbeat"][1] >= 1 else []),
         ({"MemberId": " "}, "MemberId can't be empty."),
         ({"GroupId": ""}, "GroupId can't be empty."),
         ({"RackId": ""}, "RackId can't be empty."),
-        ({"InstanceId": "i"}, "Static membership is not yet supported."),
-        ({"TaskOffsets": []}, "TaskOffsets are not supported yet."),
-        ({"TaskEndOffsets": []}, "TaskEndOffsets are not supported yet."),
-        ({"WarmupTasks": some}, "WarmupTasks are not supported yet."),
         ({"RebalanceTimeoutMs": -1}, "RebalanceTimeoutMs must be provided in first request."),
         ({"ActiveTasks": some}, "ActiveTasks must be empty when (re-)joining."),
         ({"StandbyTasks": None}, "StandbyTasks must be empty when (re-)joining."),

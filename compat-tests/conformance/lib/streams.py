@@ -3,7 +3,7 @@ from .broker import connect, eventually, expect
 from .cluster import configure
 from .groups import NONE, needs, new_group, new_member_id, ready
 
-STALE, NO_SOURCE, MISPARTITIONED, NO_INTERNAL, SHUTDOWN, DELAYED = range(6)
+STALE, NO_SOURCE, MISPARTITIONED, NO_INTERNAL, SHUTDOWN, DELAYED, NO_TAGS = range(7)
 INVALID_TOPOLOGY = 130
 OF_GROUP = 8  # the source of a setting
 NO_TASKS = {"ActiveTasks": [], "StandbyTasks": [], "WarmupTasks": []}
@@ -53,8 +53,8 @@ def task_ids(some):
     return [{"SubtopologyId": name, "Partitions": sorted(p for s, p in some if s == name)} for name in {s for s, _ in some}]
 
 
-def described(c, group, code=NONE, **fields):
-    answer = c.call("StreamsGroupDescribe", 0, {"GroupIds": [group], **fields})["Groups"][0]
+def described(c, group, code=NONE, version=0, **fields):
+    answer = c.call("StreamsGroupDescribe", version, {"GroupIds": [group], **fields})["Groups"][0]
     expect(answer["ErrorCode"], code, f"StreamsGroupDescribe ({answer['ErrorMessage']})")
     return answer
 
@@ -62,15 +62,16 @@ def described(c, group, code=NONE, **fields):
 class Thread:
     """A stream thread, in a process of its own unless `ProcessId` is given. Subtopologies are numbered from 0."""
 
-    def __init__(self, group, *parts, c=None, topology_epoch=0, **fields):
+    def __init__(self, group, *parts, c=None, topology_epoch=0, version=0, **fields):
+        self.version, self.instance = version, fields.get("InstanceId")
         self.c, self.group, self.id, self.epoch = c or connect(), group, new_member_id(), 0
         self.active, self.standby, self.status = set(), set(), {}
         topology = {"Epoch": topology_epoch, "Subtopologies": [{"SubtopologyId": str(i)} | p for i, p in enumerate(parts)]}
         self.first = {"MemberEpoch": 0, "RebalanceTimeoutMs": 60000, "Topology": topology, "ProcessId": self.id} | NO_TASKS | fields
 
     def beat(self, code=NONE, **fields):
-        who = {"GroupId": self.group, "MemberId": self.id, "MemberEpoch": self.epoch}
-        answer = self.c.call("StreamsGroupHeartbeat", 0, who | fields)
+        who = {"GroupId": self.group, "MemberId": self.id, "MemberEpoch": self.epoch, "InstanceId": self.instance}
+        answer = self.c.call("StreamsGroupHeartbeat", self.version, who | fields)
         expect(answer["ErrorCode"], code, f"heartbeat ({answer['ErrorMessage']})")
         if answer["ErrorCode"] == NONE:
             self.epoch = answer["MemberEpoch"]

@@ -8,6 +8,7 @@ from conformance.lib import wire
 from lib.cluster import Node
 
 DIRECTORY_ID = bytes(range(1, 17))
+FIRST_SNAPSHOT = f"__cluster_metadata-0/{0:020}-{0:010}.checkpoint"
 HEADER, FOOTER = (3, bytes(11)), (4, bytes(3))
 
 
@@ -29,21 +30,29 @@ def control(offset, *records):
 
 
 def format_as_kafka(directory, standalone=False, metadata_version=29, levels=(("share.version", 1),)):
-    """Does what `kafka-storage format --add-scram` does."""
+    """Does what `kafka-storage format --add-scram` does; above level 30, as in Kafka 4.4 (KIP-1170)."""
     root = Path(directory)
     root.mkdir()
     identity = base64.urlsafe_b64encode(DIRECTORY_ID).decode().rstrip("=")
     (root / "meta.properties").write_text(f"cluster.id={identity}\ndirectory.id={identity}\nnode.id=1\nversion=1\n")
     user = metadata_record(11, sized(b"alice") + b"\1" + sized(bytes(32)) * 3 + struct.pack(">i", 4096))
     records = [feature("metadata.version", metadata_version), *(feature(*each) for each in levels), user]
-    body = wire.batch(records, base_offset=1, leader_epoch=0)
-    (root / "bootstrap.checkpoint").write_bytes(control(0, HEADER) + body + control(1 + len(records), FOOTER))
+
+    def snapshot(controls, data):
+        body = wire.batch(data, base_offset=len(controls), leader_epoch=0) if data else b""
+        return control(0, *controls) + body + control(len(controls) + len(data), FOOTER)
+
+    controls = [HEADER]
     if standalone:
         endpoint = sized(b"CONTROLLER") + sized(b"127.0.0.1") + struct.pack(">Hx", 0)
         voters = struct.pack(">hBi16sB", 0, 2, 1, DIRECTORY_ID, 2) + endpoint + struct.pack(">hh3x", 0, 1)
-        snapshot = root / "__cluster_metadata-0" / f"{0:020}-{0:010}.checkpoint"
-        snapshot.parent.mkdir()
-        snapshot.write_bytes(control(0, HEADER, (5, struct.pack(">hhx", 0, 1)), (6, voters)) + control(3, FOOTER))
+        controls += [(5, struct.pack(">hhx", 0, 1)), (6, voters)]
+    if metadata_version <= 30:
+        (root / "bootstrap.checkpoint").write_bytes(snapshot([HEADER], records))
+        records = []
+    if standalone or records:
+        (root / FIRST_SNAPSHOT).parent.mkdir()
+        (root / FIRST_SNAPSHOT).write_bytes(snapshot(controls, records))
 
 
 def node_at_level_0(settings=()):

@@ -1,16 +1,29 @@
 """Data directories with what Apache Kafka 4.2.1 and later write and Strom does not."""
 
 import base64
+import json
 import shutil
 import signal
 import struct
 from pathlib import Path
 
+import pytest
 from lib.cluster import Cluster, Node
-from lib.commands import run
-from lib.mirror.directories import DIRECTORY_ID, as_kafka, feature, format_as_kafka, metadata_record, node_at_level_0, sized
+from lib.commands import run, strom
+from lib.mirror.directories import (
+    DIRECTORY_ID,
+    FIRST_SNAPSHOT,
+    append_metadata,
+    as_kafka,
+    feature,
+    format_as_kafka,
+    metadata_record,
+    node_at_level_0,
+    sized,
+)
 
 KEEP_ALL = "log.retention.hours=-1"
+AUTHORIZER = "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer"
 
 
 def says(*words):
@@ -18,14 +31,23 @@ def says(*words):
     return done.stdout + done.stderr
 
 
-def test_formatted_users():
-    """The users of a formatted directory reach all nodes, with either kind of quorum."""
+def levels(broker):
+    return {row["feature"]: row["level"] for row in json.loads(strom(broker, "cluster", "features", "--json"))}
+
+
+@pytest.mark.parametrize("level, reached", [(29, 30), (33, 33)])
+def test_formatted_users(level, reached):
+    """The users and levels of a formatted directory reach all nodes, with either kind of quorum."""
     for standalone in (True, False):
         first = Node([])
-        format_as_kafka(first.data, standalone)
+        format_as_kafka(first.data, standalone, level)
         with Cluster([first.start()]) as cluster:
             assert "alice" in says("user", "list", "-b", first.bootstrap), standalone
-            assert "alice" in says("user", "list", "-b", cluster.join().bootstrap), standalone
+            second = cluster.join()
+            assert "alice" in says("user", "list", "-b", second.bootstrap), standalone
+            assert levels(second)["metadata.version"] == reached
+            log = min(Path(second.data, "__cluster_metadata-0").glob("*.log"))
+            assert b"alice" in log.read_bytes(), standalone
 
 
 def test_growth_after_a_takeover(cluster_of):
@@ -85,16 +107,40 @@ def test_directory_of_4_3():
         assert "4.3-IV0" in says("cluster", "features", "-b", cluster.join().bootstrap)
 
 
-def test_newer_record(broker):
-    """A record of Kafka 4.4 is refused by its type, and the levels that 4.4 formats into the first snapshot by name."""
+def test_directory_of_4_4():
+    """It is taken over at its level, with its ACLs for networks, and without a controller that Kafka has unregistered."""
+    def allow(number, host):
+        return metadata_record(18, bytes([number]) * 16 + b"\2" + sized(b"t") + b"\3" + sized(b"User:*") + sized(host) + b"\2\3")
+
+    with node_at_level_0([AUTHORIZER, "super.users=User:ANONYMOUS"]) as broker:
+        broker.end()
+        controller = struct.pack(">i", 2)
+        as_kafka(broker.data, [
+            allow(1, b"10.1.0.0/16"), feature("metadata.version", 33), feature("share.version", 2), allow(2, b"10.2.0.0/16"),
+            metadata_record(27, controller + DIRECTORY_ID + b"\0\1\1"), metadata_record(29, controller),
+        ])
+        broker.settings.append(KEEP_ALL)
+        broker.start()
+        strom(broker, "cluster", "upgrade")
+        assert levels(broker).items() >= {"metadata.version": 33, "share.version": 2, "strom.cluster.version": 5}.items()
+        acls = json.loads(strom(broker, "acl", "list", "--json"))
+        assert {acl["host"]: "warning" in acl for acl in acls} == {"10.1.0.0/16": True, "10.2.0.0/16": False}
+
+
+def test_first_snapshot_that_the_log_lacks(broker):
+    """Version 0.5.0 has worked with the users and levels that Kafka 4.4 formats, and has not appended them to its log."""
     broker.end()
-    as_kafka(broker.data, [metadata_record(29, struct.pack(">i", 2))])
-    assert "type 29 in version 0" in says("serve", "--port", "0", "--data-dir", broker.data)
-    new = Path(broker.home, "new")
-    format_as_kafka(new, metadata_version=33)
-    (new / "__cluster_metadata-0").mkdir()
-    (new / "bootstrap.checkpoint").rename(new / "__cluster_metadata-0" / f"{0:020}-{0:010}.checkpoint")
-    assert "metadata.version 33" in says("serve", "--port", "0", "--data-dir", new)
+    append_metadata(broker.data, [feature("metadata.version", 0)])
+    format_as_kafka(f"{broker.home}/new", metadata_version=33)
+    shutil.copy(Path(broker.home, "new", FIRST_SNAPSHOT), Path(broker.data, FIRST_SNAPSHOT))
+    assert "alice" in strom(broker.start(), "user", "list")
+
+
+def test_newer_record(broker):
+    """A record that came after Kafka 4.4 is refused by its type."""
+    broker.end()
+    as_kafka(broker.data, [metadata_record(30, struct.pack(">i", 2))])
+    assert "type 30 in version 0" in says("serve", "--port", "0", "--data-dir", broker.data)
 
 
 def test_newer_format(broker):

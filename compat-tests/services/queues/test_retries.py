@@ -47,6 +47,13 @@ def test_a_dead_letter_names_its_origin_and_has_no_payload(broker):
     assert letter.key is None and letter.value is None and logs.end(queue.c, topic) == 0, letter
 
 
+def test_a_missing_dead_letter_topic_is_created_on_request():
+    with Broker([*SETTINGS, "errors.deadletterqueue.auto.create.topics.enable=true"]) as broker:
+        queue = Queue({TOPIC: "dlq.made"}, to=broker.bootstrap)
+        queue.put(1).worker().gets({0: 1}).acknowledge((0, 0, REJECT))
+        assert [origin(letter, "topic") for letter in letters(queue.c, "dlq.made", 1)] == [(queue.topic,)]
+
+
 def test_rejected_and_exhausted_records_are_copied_from_a_compressed_batch(broker):
     queue, topic = with_dead_letters(broker, {COPY: "true"})
     batch = wire.batch([b"fine", b"\xff\0", None, b"hard"], keys=[b"ACCEPT", b"REJECT", b"REJECT", b"RELEASE"], codec=4)

@@ -37,6 +37,7 @@ struct TopicConfigurationResolvingTests {
         let withoutEffect = [
             "leader.replication.throttled.replicas", "follower.replication.throttled.replicas",
             "remote.log.copy.disable", "remote.log.delete.on.disable", "strom.mirror.topic.id",
+            "remote.copy.lag.ms", "remote.copy.lag.bytes",
             IndexedField.setting, KeyFormat.setting, BalanceConfiguration.pinSetting,
             TopicSettings.definitionName, TopicSettings.disklessRackName,
             TopicSettings.protectionName, TopicSettings.replacementName,

@@ -2,6 +2,7 @@ import Configuration
 import KafkaMessages
 import KafkaProtocol
 import ServiceApis
+import Syscalls
 import Testing
 
 @testable import KafkaGateway
@@ -27,6 +28,18 @@ import Testing
         #expect(response.finalizedFeatures.contains { $0.name == "metadata.version" })
         #expect(version >= 4 || response.supportedFeatures.allSatisfy { $0.minVersion > 0 })
         #expect(response.finalizedFeaturesEpoch >= 0)
+    }
+
+    @Test(arguments: [false, true])
+    func `a relay tells of the versions of Kafka 4,4 once its target must have them`(isUpgraded: Bool) throws {
+        let world = try ApiWorld { $0.membership.upgradesFeatures = isUpgraded }
+        let address = SocketAddress(ip: .loopback4, port: 19092)
+        func highest(relayingTo target: Int32?) -> Int16? {
+            let client = ConnectionInfo(listener: "PLAINTEXT", localAddress: address, peerAddress: address, relayingTo: target)
+            return ApiTable.withServices.announced(to: client, in: world.context).first { $0.apiKey == 28 }?.maxVersion
+        }
+        #expect(highest(relayingTo: nil) == 6)
+        #expect(highest(relayingTo: 2) == (isUpgraded ? 6 : 5))
     }
 
     @Test func `brokers' own APIs are told to peers, and to those who come to a controller`() throws

@@ -16,7 +16,8 @@ struct MigrationFindingsTests {
         #expect(kinds { $0.features = [] } == ["blocker version"])
         #expect(kinds { $0.features = metadata(16) } == ["blocker features"])
         #expect(kinds { $0.features = metadata(17) } == [])
-        #expect(kinds { $0.features = metadata(31) } == ["blocker features"])
+        #expect(kinds { $0.features = metadata(33) } == [])
+        #expect(kinds { $0.features = metadata(34) } == ["blocker features"])
         #expect(kinds { $0.nodes[2].features = metadata(21) } == ["blocker version"])
         #expect(kinds { $0.nodes[2].features = metadata(25) } == ["warning version"])
     }
