@@ -31,12 +31,18 @@ import Testing
     }
 
     @Test(arguments: [false, true])
-    func `a relay tells of the versions of Kafka 4,4 once its target must have them`(isUpgraded: Bool) throws {
+    func `a relay tells of the versions of Kafka 4,4 once its target must have them`(
+        isUpgraded: Bool
+    ) throws {
         let world = try ApiWorld { $0.membership.upgradesFeatures = isUpgraded }
         let address = SocketAddress(ip: .loopback4, port: 19092)
         func highest(relayingTo target: Int32?) -> Int16? {
-            let client = ConnectionInfo(listener: "PLAINTEXT", localAddress: address, peerAddress: address, relayingTo: target)
-            return ApiTable.withServices.announced(to: client, in: world.context).first { $0.apiKey == 28 }?.maxVersion
+            let client = ConnectionInfo(
+                listener: "PLAINTEXT", localAddress: address, peerAddress: address,
+                relayingTo: target)
+            return ApiTable.withServices.announced(to: client, in: world.context).first {
+                $0.apiKey == 28
+            }?.maxVersion
         }
         #expect(highest(relayingTo: nil) == 6)
         #expect(highest(relayingTo: 2) == (isUpgraded ? 6 : 5))
