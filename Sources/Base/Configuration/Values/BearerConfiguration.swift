@@ -62,17 +62,16 @@ extension BearerConfiguration {
                 [settings.name(of: url)],
                 "OAUTHBEARER needs \(url), the address of the keys that verify tokens")
         }
-        func allowsAny(_ claim: String) -> Bool {
-            settings["sasl.oauthbearer.allow.unverified.\(claim)"].flatMap { boolean($0) } == true
-        }
+        func isSet(_ name: String) -> Bool { settings[name].flatMap { boolean($0) } == true }
         rules.issuer = settings[issuer]
-        guard rules.issuer != nil || allowsAny("issuer") else {
+        guard rules.issuer != nil || isSet("sasl.oauthbearer.allow.unverified.issuer") else {
             throw .conflict(
                 [settings.name(of: issuer)],
                 "OAUTHBEARER needs \(issuer): providers can use the same keys for several issuers")
         }
         rules.audiences = listItems(settings["sasl.oauthbearer.expected.audience"] ?? "")
-        rules.allowsAnyAudience = rules.audiences.isEmpty && allowsAny("audience")
+        rules.allowsAnyAudience =
+            rules.audiences.isEmpty && isSet("sasl.oauthbearer.allow.unverified.audience")
         rules.userClaim = settings["sasl.oauthbearer.sub.claim.name"] ?? rules.userClaim
         rules.scopeClaim = settings["sasl.oauthbearer.scope.claim.name"] ?? rules.scopeClaim
         rules.skewMs =
