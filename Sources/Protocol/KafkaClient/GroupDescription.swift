@@ -172,7 +172,8 @@ extension GroupDescription {
         }
         self.init(
             id: group.groupId, type: "streams", state: group.groupState, protocolType: "streams",
-            assignor: "", epoch: group.groupEpoch, coordinator: coordinator, members: members)
+            assignor: group.assignorName ?? "", epoch: group.groupEpoch, coordinator: coordinator,
+            members: members)
     }
 
     /// Brokers write `/` before an address.

@@ -157,6 +157,25 @@ def static_members():
     other.until(lambda: len(other.active) == 2)
 
 
+@case("N-15", "a restart keeps the place of a static stream thread, both while it is away and for its successor", limit=120)
+def static_restart():
+    c, topic, group = begin()
+    needs(c, "StreamsGroupHeartbeat", 1)
+    threads = [Thread(group, part(topic), version=1, InstanceId=name, ProcessId=name) for name in "abba"]
+    away, old = settle(*threads[:2])
+    for thread in away, old:
+        thread.beat(MemberEpoch=-2)
+    threads[2].join()
+    groups.restart()
+    c = groups.ready(group)
+    for thread in threads:
+        thread.c = c
+    threads[3].join()
+    threads[2].beat()
+    assert [thread.active for thread in threads[2:]] == [old.active, away.active]
+    assert {member["MemberId"] for member in described(c, group)["Members"]} == {thread.id for thread in threads[2:]}
+
+
 @case("N-13", "a request to shut the application down reaches all members, until the group is empty")
 def shutdown():
     _, topic, group = begin()

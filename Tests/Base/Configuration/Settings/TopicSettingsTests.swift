@@ -2,9 +2,9 @@ import Configuration
 import Testing
 
 struct TopicSettingsTests {
-    @Test func `there are Kafka's 33 keys beside those of Strom, Confluent and dead letters`() {
+    @Test func `there are Kafka's 35 keys beside those of Strom, Confluent and dead letters`() {
         let others = ["strom.", "confluent.", "diskless.", "errors.deadletterqueue."]
-        #expect(TopicSettings.all.count { !others.contains(where: $0.name.hasPrefix) } == 33)
+        #expect(TopicSettings.all.count { !others.contains(where: $0.name.hasPrefix) } == 35)
         #expect(TopicSettings.row("strom.durability") != nil)
     }
 

@@ -1,3 +1,4 @@
+import ClusterMetadata
 import Configuration
 import KafkaMessages
 import KafkaProtocol
@@ -197,8 +198,10 @@ extension ApiWorld {
         _ offset: Int64, by producer: TestProducer, version: Int16 = 5,
         _ change: (inout TxnOffsetCommitRequest) -> Void = { _ in }
     ) throws -> [Int16] {
+        let id = context.image.topics["t"]?.id
         let response = try ask(TxnOffsetCommit.self, version: version) { request in
             request.commit(offset, by: producer)
+            if let id { request.topics[0].topicId = id }
             change(&request)
         }
         return response.topics.flatMap { $0.partitions.map(\.errorCode) }
