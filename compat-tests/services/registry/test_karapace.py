@@ -18,7 +18,7 @@ package shop;
 import "google/protobuf/timestamp.proto";
 option go_package = "x/shop";
 option optimize_for = SPEED;
-enum Size { option allow_alias = true; reserved 9; SMALL = 0; TINY = 0 [deprecated = true]; }
+enum Size { reserved 9; SMALL = 0; TINY = 1 [deprecated = true]; }
 message Parcel {
   option deprecated = true;
   reserved 8, 10 to 12; reserved "old";
@@ -62,7 +62,7 @@ message Parcel {
 }
 enum Size {
   SMALL = 0;
-  TINY = 0 [deprecated = true];
+  TINY = 1 [deprecated = true];
 }
 """
 NOTE = 'syntax = "proto3";\n\nmessage Note {\n  string text = 1%s;\n}\n'
@@ -104,4 +104,4 @@ def test_unchanged_producers_find_their_schemas():
         assert register("parcels", PARCEL.replace("map<string,", "map<int32,"))[0] == 409
         assert register("parcels", PARCEL.replace("sent = 6;", "sent = 6; bool late = 7;"))[1]["version"] == 2
         # Only imported versions are found by less than the whole schema.
-        assert [register("new", NOTE % options)[1]["version"] for options in ("", " [deprecated = true]")] == [1, 2]
+        assert [register("new", NOTE.replace("Note", "Memo") % options)[1]["version"] for options in ("", " [deprecated = true]")] == [1, 2]

@@ -44,11 +44,10 @@ def test_expired_keys_are_used_while_the_agent_is_down(write):
 
 def test_the_bucket_is_asked_for_a_region_that_a_refusal_does_not_name(write):
     def interfere(request):
-        if "/af-south-1/s3/" in request.headers["Authorization"]:
-            return None
+        is_right = "/af-south-1/s3/" in request.headers["Authorization"]
         if (request.command, request.path) == ("HEAD", "/bucket"):
-            return 400, "", {"x-amz-bucket-region": "af-south-1"}
-        return error(400, "IllegalLocationConstraintException")
+            return 200 if is_right else 400, "", {"x-amz-bucket-region": "af-south-1"}
+        return None if is_right else error(400, "IllegalLocationConstraintException")
 
     with Cloud(interfere) as cloud:
         write(cloud)

@@ -44,8 +44,13 @@ package struct KeyVendor: Sendable {
         throws(ObjectStoreError) -> Keys
     {
         let deadline: Instant = Instant.now().advanced(byMilliseconds: Self.retryMs)
-        // Readers follow no redirection to another region.
-        if case .bucket = role.store.location { try client.learnRegion() }
+        if case .bucket = role.store.location {
+            // Readers follow no redirection to another region. The broker's policy may allow only its own prefix.
+            let query: [(name: String, value: String)] = [
+                ("list-type", "2"), ("max-keys", "1"), ("prefix", client.bucket.prefix),
+            ]
+            try client.learnRegion(by: S3Client.Request(method: "GET", query: query))
+        }
         var attempts: Attempts = Attempts()
         while true {
             do {

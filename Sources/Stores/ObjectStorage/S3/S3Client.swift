@@ -98,7 +98,7 @@ final class S3Client: Sendable {
                     if !error.isLoss { state.traffic.errors += 1 }
                 }
                 if request.key != nil || request.method != "HEAD", reply.isFromOtherRegion {
-                    try learnRegion()
+                    try learnRegion(by: Request(method: "HEAD"))
                     if region != triedRegion { continue }
                 }
                 throw error
@@ -133,13 +133,13 @@ final class S3Client: Sendable {
         }
     }
 
-    /// Asks the bucket for its region, once.
+    /// Sends a request only for the region that its answer may name, unless that has been done.
     ///
     /// Amazon names the region even to those who may not ask, so a refusal is an answer too.
-    func learnRegion() throws(ObjectStoreError) {
+    func learnRegion(by request: Request) throws(ObjectStoreError) {
         guard !state.withLock({ $0.knowsRegion }) else { return }
         do throws(ObjectStoreError) {
-            _ = try send(Request(method: "HEAD"))
+            _ = try send(request)
         } catch {
             if case .unavailable = error { throw error }
         }

@@ -19,7 +19,7 @@ import Testing
             ("POST /subjects/a/versions", RegistryTopic.schema("string"), "409"),
             ("POST /subjects/a/versions", RegistryTopic.schema("long"), #"{"id":8,"#),
             ("POST /subjects/b/versions", new, "42201"),
-            ("POST /subjects/b/versions", new, "validateNewSchemas"),
+            ("POST /compatibility/subjects/b/versions?verbose=true", new, "validateNewSchemas"),
             ("PUT /config/b", #"{"validateNewSchemas":false}"#, "false"),
             ("POST /subjects/b/versions", new, #"{"id":7,"#),
         ])
