@@ -2,8 +2,9 @@
 
 import signal
 import tempfile
+from base64 import b64encode
+from urllib.request import Request, urlopen
 
-import requests
 from confluent_kafka import Producer
 from conformance.lib import wire
 from conformance.lib.broker import connect
@@ -97,7 +98,8 @@ def test_without_a_controller_queues_deliver_and_a_disk_does_not_fill():
             assert answer["Topics"][0]["Partitions"][0]["ErrorCode"] == 0
             holder.commit_transaction(30)
             del holder
-            assert requests.get(f"http://{broker.admin}/subjects", auth=("node", "node-secret"), timeout=30).json() == []
+            login = {"Authorization": f"Basic {b64encode(b'node:node-secret').decode()}"}
+            assert urlopen(Request(f"http://{broker.admin}/subjects", headers=login), timeout=30).read() == b"[]"
 
             def write(mebibytes):
                 for _ in range(2 * mebibytes):
