@@ -75,8 +75,8 @@ extension RequestContext {
     /// Whether one of these topics is being rescaled, so that a commit of its offsets needs the latest metadata.
     ///
     /// A consumer passes over a parent's moved keys as soon as its leader knows of the switch. A coordinator that did not
-    /// know yet would let the children inherit that offset, and the group would skip those keys. No switch
-    /// follows while the controller is lost, so only a topic that is closed for its switch waits then.
+    /// know yet would let the children inherit that offset, and the group would skip those keys. The controller
+    /// does not switch while a coordinator has lost it, so only a topic that is already closed for its switch waits then.
     func isRescaling(_ topics: some Sequence<String>) -> Bool {
         !image.derivedTopics.isEmpty
             && topics.contains { topic in

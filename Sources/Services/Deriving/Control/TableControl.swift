@@ -31,9 +31,15 @@ final class TableControl: Sendable {
         let others: [Int32] = broker.image.brokers.values.filter {
             !$0.isFenced && $0.id != broker.nodeID
         }.map(\.id)
+        // The coordinator of a partition without a leader may be cut off, and go on taking commits.
+        let lacksCoordinator: Bool =
+            broker.image.topics[TopicName.consumerOffsets]?.partitions.contains { !$0.hasLeader }
+            == true
         let known: Int64 =
-            broker.controller.sessions.withLock { $0.metadataOffset(ofAll: others) }?.rawValue
-            ?? .max
+            lacksCoordinator
+            ? -1
+            : broker.controller.sessions.withLock { $0.metadataOffset(ofAll: others) }?.rawValue
+                ?? .max
         do throws(ClusterError) {
             return try broker.controller.decide(within: allowance, now: wallTime) { draft in
                 Result { () throws(ClusterError) in

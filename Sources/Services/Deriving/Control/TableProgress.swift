@@ -56,7 +56,8 @@ struct TableProgress: Sendable {
     /// Takes the next step of a rescaling if it is due, and says what has happened.
     ///
     /// All brokers have the metadata up to the offset `known`. Each must know of a rescaling before its switch, or it could take
-    /// a group's commit, or serve a parent as a follower, as if there were none.
+    /// a group's commit, or serve a parent as a follower, as if there were none. `known` is -1 while a broker may have lost its
+    /// controller, and takes commits without asking whether there was a switch.
     mutating func proceed(
         _ derivation: Derivation, in draft: inout Draft, known: Int64 = .max, now: Instant,
         _ wallTime: Timestamp
@@ -108,10 +109,11 @@ struct TableProgress: Sendable {
             if overlaps { drainingMs.longest = min(4 * drainingMs.longest, Self.maxDrainingMs) }
             drainingMs.present = overlaps ? drainingMs.longest : Self.minDrainingMs
             draft.begin(.draining, of: topic)
-        case .draining where isClose && current.allSatisfy(\.isQuiet):
+        case .draining where known >= 0 && isClose && current.allSatisfy(\.isQuiet):
             draft.begin(.closed, of: topic)
         case .closed
-        where isClose && current.allSatisfy({ $0.isSettled && $0.committedEnd >= $0.sourceEnd }):
+        where known >= 0 && isClose
+            && current.allSatisfy({ $0.isSettled && $0.committedEnd >= $0.sourceEnd }):
             var ends: [Int64] = Array(repeating: .max, count: Int(attempt.children.lowerBound))
             // Only markers can follow in a settled parent, so the lowest end that was seen is behind all its records.
             for report in current {

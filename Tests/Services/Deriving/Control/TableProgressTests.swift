@@ -57,6 +57,32 @@ import Testing
         #expect(phase == (distance < 0 ? .copying : .draining))
     }
 
+    @Test(arguments: [TopicScaling.Phase.draining, .closed], [-1, 0] as [Int64])
+    func `a rescaling does not switch while a coordinator may have lost its controller`(
+        phase: TopicScaling.Phase, known: Int64
+    ) throws {
+        let world = try BrokerWorld()
+        let topic = try world.create(
+            "t", configs: [("cleanup.policy", "compact"), ("strom.keys.partitioner", "murmur2")])
+        let (now, instant) = (world.now, Instant(nanoseconds: 0))
+        let next = try world.broker.controller.decide(now: now) {
+            original -> TopicScaling.Phase? in
+            var draft: Draft = original
+            try? draft.rescale("t", to: 2)
+            if let rescaled = draft.image.topics["t"] { draft.begin(phase, of: rescaled) }
+            guard let derivation = Derivation(topic.id, in: draft.image),
+                let round = derivation.attempt?.round
+            else { return nil }
+            var (progress, report) = (TableProgress(), TableProgress.Report())
+            (report.index, report.round, report.isReady) = (1, round, true)
+            (report.isQuiet, report.isSettled) = (true, true)
+            progress.note([report], at: instant)
+            _ = progress.proceed(derivation, in: &draft, known: known, now: instant, now)
+            return draft.image.topics["t"]?.scaling?.attempt?.phase
+        }.value
+        #expect((next == phase) == (known < 0))
+    }
+
     /// A transaction is always open: each `checkpointMs` one ends, and the next begins unless it is held back.
     @Test(arguments: [(checkpointMs: 91_000, switches: true), (601_000, true), (9_000_000, false)])
     func `overlapping transactions are held back for longer, and one that is stuck is not`(

@@ -1,3 +1,5 @@
+internal import BrokerSimulation
+internal import ClusterBroker
 internal import ClusterMetadata
 internal import KafkaMessages
 internal import KafkaProtocol
@@ -43,9 +45,19 @@ extension ClusterWorld {
         }
     }
 
+    /// Notes the groups that a broker without a controller may begin by the default.
+    func noteUnconfirmedGroups(at life: SimulatedProcess) {
+        let lacking: [String] =
+            queue?.hastyGroups.filter {
+                life.broker.image.overrides(of: ConfigResource(.group, $0)).isEmpty
+            } ?? []
+        guard !lacking.isEmpty, life.broker.core.hasLostController else { return }
+        queue?.unconfirmedGroups.formUnion(lacking)
+    }
+
     /// Checks that no such group has a start: with `earliest`, only its first fetch chooses one.
     func checkHastyGroups(of queue: QueueClients) throws {
-        for group in queue.hastyGroups {
+        for group in queue.hastyGroups where !queue.unconfirmedGroups.contains(group) {
             let starts = Lock<[Int64]?>(nil)
             try wait("the offsets of \(group) are not told") {
                 askForOffsets(of: group, at: queue.coordinators) { found in

@@ -22,6 +22,8 @@ struct QueueClients {
     var count = 0
     /// Other groups, which have subscribed right after a change of their settings.
     var hastyGroups: [String] = []
+    /// Those of them whose setting a broker lacked while it had lost its controller.
+    var unconfirmedGroups: Set<String> = []
 }
 
 /// Share consumers that come, pause and crash (SH1 to SH4).

@@ -233,6 +233,7 @@ package final class ClusterWorld: SeededWorld {
     /// Does what follows from any event at a node, and checks the node.
     func follow(_ node: ClusterNode, _ life: SimulatedProcess) throws {
         guard !life.isDown else { return stop(node) }
+        noteUnconfirmedGroups(at: life)
         life.planTurn()
         life.planMarkers()
         try checkers.check(life)
