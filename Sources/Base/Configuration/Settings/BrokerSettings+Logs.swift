@@ -139,7 +139,7 @@ extension BrokerSettings {
             "log.cleaner.threads", .int, "1", in: .atLeast(0), update: .clusterWide,
             "Number of threads that compact logs. The broker starts at most 64."),
         Setting(
-            "log.cleaner.io.max.bytes.per.second", .double, "1.7976931348623157e+308",
+            "log.cleaner.io.max.bytes.per.second", .double, "1.7976931348623157E308",
             update: .clusterWide,
             "Maximum rate in bytes per second at which compaction reads and writes."),
         Setting(
