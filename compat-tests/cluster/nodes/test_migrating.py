@@ -33,6 +33,8 @@ def test_migration_checked() -> None:
         assert (worst["verdict"], worst["check"], worst["subjects"]) == ("blocker", "rights", ["salaries"])
         assert step(kafka, "--wait", 1) == ("blocked", None)
         assert "DeprecatedRequestsPerSec" not in run(kafka, "migrate check", 1).stdout
+        for kafka.level, is_tried in (30, False), (33, True):  # Kafka 4.3 and 4.4
+            assert ("with which the migration was tested" not in run(kafka, "migrate check", 1).stdout) == is_tried
         kafka.level = 21  # Kafka 3.9
         assert "DeprecatedRequestsPerSec" in run(kafka, "migrate check", 1).stdout
 

@@ -3,9 +3,9 @@ import Configuration
 import KafkaClient
 
 extension Migration {
-    /// Levels of `metadata.version`: the first with directory ids, and the last of Kafka 4.0 and of 4.2.
-    private static let levels: (lowest: Int16, ofOldestKafka: Int16, ofTriedKafka: Int16) = (
-        17, 25, 29
+    /// Levels of `metadata.version`: the first with directory ids, and the last of Kafka 4.0, of 4.2 and of 4.4.
+    private static let levels: (lowest: Int16, ofOldestKafka: Int16, ofTriedKafka: [Int16]) = (
+        17, 25, [29, 33]
     )
     private static let orMirror: String = "or copy the cluster with `strom mirror`."
 
@@ -125,9 +125,9 @@ extension Migration {
                 .blocker, "version", "Kafka is older than 4.0", of: name,
                 advice: "Upgrade it, \(Self.orMirror)")
             found.addOldClients()
-        } else if newest != Self.levels.ofTriedKafka {
+        } else if !Self.levels.ofTriedKafka.contains(newest) {
             found.add(
-                .warning, "version", "Kafka is not 4.2, with which the migration was tested",
+                .warning, "version", "Kafka is not 4.2 or 4.4, with which the migration was tested",
                 of: name,
                 advice: "Try it on a cluster for tests first.")
         }
