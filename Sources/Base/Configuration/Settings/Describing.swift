@@ -86,23 +86,6 @@ extension BrokerSettings {
             }
     }
 
-    /// The settings that Kafka describes only if they are set: the throttles, and those that it calls internal.
-    package static let unlisted: Set<String> = [
-        "leader.replication.throttled.rate", "follower.replication.throttled.rate",
-        "replica.alter.log.dirs.io.max.bytes.per.second", "controller.performance.sample.period.ms",
-        "controller.performance.always.log.threshold.ms", "server.max.startup.time.ms",
-        "internal.metadata.log.segment.bytes", "internal.metadata.max.batch.size.in.bytes",
-        "internal.metadata.max.fetch.size.in.bytes", "internal.metadata.delete.delay.millis",
-        "unstable.api.versions.enable", "unstable.feature.versions.enable",
-        "log.initial.task.delay.ms", "unclean.leader.election.interval.ms",
-        "group.consumer.regex.refresh.interval.ms", "group.share.initialize.retry.interval.ms",
-        "group.share.enable", "group.share.persister.class.name",
-        "share.coordinator.state.topic.prune.interval.ms",
-        "share.coordinator.cold.partition.snapshot.interval.ms",
-        "producer.id.expiration.check.interval.ms", "remote.log.manager.task.retry.backoff.ms",
-        "remote.log.manager.task.retry.backoff.max.ms", "remote.log.manager.task.retry.jitter",
-    ]
-
     /// The settings that are set for all brokers, as they were typed.
     package static func describeDefaults(
         _ names: [String]?, cluster: [String: String]
