@@ -1,4 +1,4 @@
-# A tag such as v0.4.0 builds the packages and the image for x86_64 and aarch64, and drafts a release with them.
+# A tag such as v0.6.0 builds the packages and the image for x86_64 and aarch64, and publishes them.
 # actionlint has checked this file, but it has not run yet. docs/internals/releases.md has the steps of a release.
 name: release
 
@@ -116,6 +116,12 @@ jobs:
         run: |
           sed -i "s|^  repository: strom$|  repository: ghcr.io/${GITHUB_REPOSITORY,,}|" packaging/helm/values.yaml
           helm package packaging/helm --destination dist
+      - name: Add the JUnit extension, with the programs of both architectures
+        run: packaging/junit-jar dist
+      - name: Check the wheels and the chart
+        run: |
+          pipx run twine check --strict dist/*.whl
+          helm lint --strict packaging/helm
       - name: Add the sources of the libraries under the GPL and the LGPL
         run: packaging/sources dist
       - uses: docker/login-action@v4
@@ -127,10 +133,50 @@ jobs:
         run: |
           image=ghcr.io/${GITHUB_REPOSITORY,,}:${GITHUB_REF_NAME#v}
           docker buildx imagetools create --tag "$image" "$image-x86_64" "$image-aarch64"
-      - name: Draft the release
+      - name: Push the chart
+        run: helm push dist/strom-*.tgz "oci://ghcr.io/${GITHUB_REPOSITORY_OWNER,,}/charts"
+      - name: Publish the release
         env:
           GH_TOKEN: ${{ github.token }}
         run: |
           (cd dist && sha256sum -- *) > SHA256SUMS
           awk -v version="${GITHUB_REF_NAME#v}" '/^## / { is_this = $2 == version || $2 == version ","; next } is_this' CHANGELOG.md > notes.md
-          gh release create "$GITHUB_REF_NAME" --draft --title "Strom ${GITHUB_REF_NAME#v}" --notes-file notes.md dist/* SHA256SUMS
+          gh release create "$GITHUB_REF_NAME" --title "Strom ${GITHUB_REF_NAME#v}" --notes-file notes.md dist/* SHA256SUMS
+
+  # The next two jobs follow the release, because it offers the sources that the licenses of the included libraries ask for.
+  pypi:
+    if: vars.PUBLISH_TO_PYPI == 'true'
+    needs: release
+    runs-on: ubuntu-24.04
+    environment: pypi
+    permissions:
+      contents: read
+      id-token: write
+    steps:
+      - env:
+          GH_TOKEN: ${{ github.token }}
+        run: gh release download "$GITHUB_REF_NAME" --repo "$GITHUB_REPOSITORY" --pattern '*.whl' --dir dist
+      - uses: pypa/gh-action-pypi-publish@release/v1
+
+  maven:
+    if: vars.MAVEN_GROUP != ''
+    needs: release
+    runs-on: ubuntu-24.04
+    environment: maven
+    steps:
+      - uses: actions/checkout@v7
+      - name: Sign the jars
+        env:
+          GH_TOKEN: ${{ github.token }}
+          GROUP: ${{ vars.MAVEN_GROUP }}
+          SIGNING_KEY: ${{ secrets.MAVEN_SIGNING_KEY }}
+        run: |
+          gh release download "$GITHUB_REF_NAME" --pattern '*.jar' --dir dist
+          gpg --batch --import <<< "$SIGNING_KEY"
+          packaging/maven-bundle dist "$GROUP" "${GITHUB_REF_NAME#v}" "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY"
+      - name: Upload them to Maven Central
+        env:
+          TOKEN: ${{ secrets.MAVEN_TOKEN }}
+        run: |
+          curl --fail-with-body --header "Authorization: Bearer $(printf %s "$TOKEN" | base64 --wrap 0)" \
+            --form bundle=@dist/maven-bundle.zip "https://central.sonatype.com/api/v1/publisher/upload?publishingType=AUTOMATIC"
