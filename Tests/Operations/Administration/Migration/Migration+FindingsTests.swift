@@ -13,12 +13,13 @@ struct MigrationFindingsTests {
     }
 
     @Test func `versions and levels have limits on both sides`() {
-        #expect(kinds { $0.features = [] } == ["blocker version"])
+        #expect(kinds { $0.features = [] } == ["blocker version", "warning clients"])
         #expect(kinds { $0.features = metadata(16) } == ["blocker features"])
         #expect(kinds { $0.features = metadata(17) } == [])
         #expect(kinds { $0.features = metadata(33) } == [])
         #expect(kinds { $0.features = metadata(34) } == ["blocker features"])
-        #expect(kinds { $0.nodes[2].features = metadata(21) } == ["blocker version"])
+        #expect(
+            kinds { $0.nodes[2].features = metadata(21) } == ["blocker version", "warning clients"])
         #expect(kinds { $0.nodes[2].features = metadata(25) } == ["warning version"])
     }
 
