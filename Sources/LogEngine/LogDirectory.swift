@@ -24,6 +24,7 @@ package struct LogDirectory: Sendable {
     /// of it.
     package init(
         on disk: any Disk, nodeID: Int32, clusterID: String?, newClusterID: String? = nil,
+        isForTesting: Bool = false,
         random: inout some RandomNumberGenerator, adding files: inout Replacements
     ) throws(DirectoryError) {
         self.disk = disk
@@ -35,6 +36,7 @@ package struct LogDirectory: Sendable {
             found
             ?? MetaProperties(
                 nodeID: nodeID, clusterID: "", directoryID: .random(using: &random))
+        if found == nil { properties.isForTesting = isForTesting }
         guard properties.nodeID == nodeID else {
             throw .otherNode(found: properties.nodeID, expected: nodeID)
         }

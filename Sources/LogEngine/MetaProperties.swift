@@ -14,6 +14,8 @@ package struct MetaProperties: Equatable, Sendable {
     package private(set) var isOfKafka = false
     /// Whether the directory may have a ``Journal``, which versions that know only format 1 would not replay.
     package var hasJournal = false
+    /// Whether `strom serve --testing` has made the directory.
+    package var isForTesting: Bool = false
     /// The length of a journal's file while it takes entries; 0 if its writer has promised none.
     var journalFileBytes: Int = 0
     /// Whether the journal has made its second file, so that a start must find that too.
@@ -38,6 +40,7 @@ package struct MetaProperties: Equatable, Sendable {
     private static let formerKey = "strom.former.directory.ids"
     private static let journalKey: String = "strom.journal.file.bytes"
     private static let filesKey: String = "strom.journal.files"
+    private static let testingKey: String = "strom.testing"
 
     /// The text of the file.
     package var text: String {
@@ -45,12 +48,13 @@ package struct MetaProperties: Equatable, Sendable {
         let journal: String =
             (journalFileBytes > 0 ? "\(Self.journalKey)=\(journalFileBytes)\n" : "")
             + (hasSecondJournalFile ? "\(Self.filesKey)=2\n" : "")
+        let testing: String = isForTesting ? "\(Self.testingKey)=true\n" : ""
         return """
             cluster.id=\(clusterID)
             directory.id=\(directoryID)
             node.id=\(nodeID)
             strom.format=\(hasJournal ? Self.formatWithJournal : Self.format)
-            \(former.isEmpty ? "" : "\(Self.formerKey)=\(former)\n")\(journal)version=\(Self.version)
+            \(former.isEmpty ? "" : "\(Self.formerKey)=\(former)\n")\(journal)\(testing)version=\(Self.version)
 
             """
     }
@@ -72,6 +76,7 @@ package struct MetaProperties: Equatable, Sendable {
         hasJournal = format == Self.formatWithJournal
         journalFileBytes = values[Self.journalKey[...]].flatMap { Int($0) } ?? 0
         hasSecondJournalFile = values[Self.filesKey[...]] == "2"
+        isForTesting = values[Self.testingKey[...]] == "true"
         // Kafka before 3.7 gave directories no id.
         let directory = values["directory.id"].map { Uuid(String($0)) } ?? (isOfKafka ? .zero : nil)
         guard values["version"].map({ Int($0) == Self.version }) == true,

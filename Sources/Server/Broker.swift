@@ -43,6 +43,7 @@ package struct Broker {
         try Self.checkKeysAndLibraries(startup)
         let watch = StepWatch(waitingFor: "the disks to open the data directories", log)
         defer { watch.end() }
+        try TestingMode.check(startup.metadataLocation, isTesting: startup.isTesting)
         let marker = try DataMarker(for: startup.configuration)
         if let refusal = marker.refusals.first { throw refusal }
         // A directory that Kafka has only formatted gets a metadata log below, and then looks used.
@@ -66,6 +67,7 @@ package struct Broker {
         for alert in OpenListeners.alerts(aboutControllers: startup.configuration) {
             broker.alerts.raise(alert)
         }
+        if startup.isTesting { broker.alerts.raise(TestingMode.alert, log: log) }
         let changes = SecurityChanges(broker, listeners, peers, startup.logs.log("network"))
         security = SecurityWatch(
             broker, listeners, admin: adminAddresses.map(\.listener), tokens,
@@ -102,6 +104,7 @@ package struct Broker {
             switch try node.join(now: .now()) {
             case .waiting: node.wait()
             case .serving:
+                if startup.isTesting, directories.isNew { try startup.checkModeOfCluster() }
                 // The marker is stored only now, because until now a new node might have had to restart with other ids.
                 try marker.store(directories.all)
                 return
@@ -134,12 +137,12 @@ package struct Broker {
         admin?.announce(log)
     }
 
-    /// Serves until SIGTERM or SIGINT, then stops in order; `reload` runs at each SIGHUP.
+    /// Serves until SIGTERM, SIGINT or the end of `input`, then stops in order; `reload` runs at each SIGHUP.
     ///
     /// A second signal ends the process at once. The background threads start only here, so that clients need not wait for
     /// them. If the system refuses to create one, the broker also stops in order.
     package func serve(
-        until signals: consuming Signals, reload: (Log) -> Void
+        until signals: consuming Signals, or input: InputWatch?, reload: (Log) -> Void
     ) throws(Failure) {
         let tasks = BackgroundThreads()
         do throws(Failure) {
@@ -154,6 +157,7 @@ package struct Broker {
             signal = (try? signals.wait()) ?? nil
             if signal == Signals.hangUp { reload(log) }
         } while signal == Signals.hangUp
+        input?.end()
         stop(tasks, ["signal": "\(signal ?? 0)"])
     }
 
@@ -340,10 +344,12 @@ extension Broker {
             configuration, memory: broker.memory, random: SystemRandomNumberGenerator())
         let log = logs.log("network")
         let warnings = ClientWarnings(log)
+        let faults: FaultTable = FaultTable()
         let principal = NodePrincipal.find(configuration, listeners, log)
         return try starting { () throws(Errno) in
             try Gateway(
-                .withServices, configuration: configuration, memory: broker.memory,
+                startup.isTesting ? .withServices.withFaults : .withServices,
+                configuration: configuration, memory: broker.memory,
                 isMetered: configuration.countsRequests,
                 listeners: listeners,
                 published: PublishedPort(startup.publishedPort, of: listeners[0].name),
@@ -353,7 +359,7 @@ extension Broker {
                     broker: broker, sessions: sessions, quotas: quotas, levels: logs.levels,
                     warnings: warnings, tokens: tokens, nodePrincipal: principal, mailbox: mailbox,
                     image: broker.enlist(mailbox), security: security, diagnostics: diagnostics,
-                    lostVoters: lostVoters)
+                    lostVoters: lostVoters, faults: faults)
             }
         }
     }

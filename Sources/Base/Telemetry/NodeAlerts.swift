@@ -86,6 +86,8 @@ package struct NodeAlert: Sendable, Equatable {
         case crossingZones
         /// A producer writes to a merged table instead of its input, or with another partitioner than the topic has.
         case refusedProducer
+        /// The node runs with `--testing`.
+        case testing
     }
 
     package let kind: Kind
@@ -118,7 +120,7 @@ extension NodeAlert.Kind {
             .skippedChanges, .openControllers, .maskedTables, .looseTrust,
             .ineffectiveAcl,
             .cordonedDirectory, .unsortedLists, .crossingZones,
-            .refusedProducer,
+            .refusedProducer, .testing,
         ].contains(self)
     }
 }

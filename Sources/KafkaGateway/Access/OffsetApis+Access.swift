@@ -15,17 +15,23 @@ extension OffsetCommit {
             guard access.version >= 10 else { return access.refusal(.topic, topic.name) }
             return image.topics[topic.topicId].flatMap { access.refusal(.topic, $0.name) }
         } answer: { topic, code in
-            var answer = OffsetCommitResponse.Topics()
-            answer.name = topic.name
-            answer.topicId = topic.topicId
-            answer.partitions = topic.partitions.map { partition in
-                var entry = OffsetCommitResponse.Topics.Partitions()
-                entry.partitionIndex = partition.partitionIndex
-                entry.errorCode = code.rawValue
-                return entry
-            }
-            return answer
+            refusal(of: topic, code)
         }
+    }
+
+    static func refusal(of topic: OffsetCommitRequest.Topics, _ code: ErrorCode)
+        -> OffsetCommitResponse.Topics
+    {
+        var answer = OffsetCommitResponse.Topics()
+        answer.name = topic.name
+        answer.topicId = topic.topicId
+        answer.partitions = topic.partitions.map { partition in
+            var entry = OffsetCommitResponse.Topics.Partitions()
+            entry.partitionIndex = partition.partitionIndex
+            entry.errorCode = code.rawValue
+            return entry
+        }
+        return answer
     }
 }
 
@@ -43,17 +49,23 @@ extension TxnOffsetCommit {
                 access.refusal(.topic, $0.name)
             }
         } answer: { topic, code in
-            var answer = TxnOffsetCommitResponse.Topics()
-            answer.name = topic.name
-            answer.topicId = topic.topicId
-            answer.partitions = topic.partitions.map { partition in
-                var entry = TxnOffsetCommitResponse.Topics.Partitions()
-                entry.partitionIndex = partition.partitionIndex
-                entry.errorCode = code.rawValue
-                return entry
-            }
-            return answer
+            refusal(of: topic, code)
         }
+    }
+
+    static func refusal(of topic: TxnOffsetCommitRequest.Topics, _ code: ErrorCode)
+        -> TxnOffsetCommitResponse.Topics
+    {
+        var answer = TxnOffsetCommitResponse.Topics()
+        answer.name = topic.name
+        answer.topicId = topic.topicId
+        answer.partitions = topic.partitions.map { partition in
+            var entry = TxnOffsetCommitResponse.Topics.Partitions()
+            entry.partitionIndex = partition.partitionIndex
+            entry.errorCode = code.rawValue
+            return entry
+        }
+        return answer
     }
 }
 

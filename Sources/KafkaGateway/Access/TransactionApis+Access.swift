@@ -19,10 +19,7 @@ extension InitProducerId {
     }
 
     private static func refusal(_ code: ErrorCode) -> Refusal<InitProducerIdResponse> {
-        var response = InitProducerIdResponse(code)
-        response.producerId = -1
-        response.producerEpoch = -1
-        return .whole(response)
+        .whole(refused(code))
     }
 }
 

@@ -25,6 +25,7 @@ package enum ConnectionEnd: String, Sendable, CaseIterable {
     case rescaling
     case notServing = "not-serving"
     case stop
+    case fault
 
     /// The same in words.
     var explanation: String {
@@ -55,9 +56,12 @@ package enum ConnectionEnd: String, Sendable, CaseIterable {
         case .rescaling: "its client must learn of the new partitions of a rescaling"
         case .notServing: "this node does not serve clients at the moment"
         case .stop: "the broker is stopping"
+        case .fault: "a fault of `strom fault add` has hit"
         }
     }
 
     /// Whether it happens to healthy clients of a healthy cluster.
-    var isRoutine: Bool { [.idle, .tlsSettings, .rescaling, .notServing, .stop].contains(self) }
+    var isRoutine: Bool {
+        [.idle, .tlsSettings, .rescaling, .notServing, .stop, .fault].contains(self)
+    }
 }

@@ -68,6 +68,8 @@ package final class LoopContext {
     var derivedCredentials = SaslDerivedCredentials()
     let security: SecurityHooks
     let diagnostics: Diagnostics
+    /// The faults of all loops; only ``ApiTable/withFaults`` looks at them.
+    let faults: FaultTable
     /// What is being counted for DescribeClients; empty while nobody asks.
     var samples: [TrafficSample] = []
     /// Passes a survey to all loops; nil if this loop runs without a gateway.
@@ -101,8 +103,9 @@ package final class LoopContext {
         random: any RandomNumberGenerator = SystemRandomNumberGenerator(),
         mailbox: Mailbox<LoopEvent>, image: MetadataImage,
         security: SecurityHooks = SecurityHooks(), diagnostics: Diagnostics = Diagnostics(),
-        lostVoters: [Int32: Int64] = [:]
+        lostVoters: [Int32: Int64] = [:], faults: FaultTable = FaultTable()
     ) {
+        self.faults = faults
         self.diagnostics = diagnostics
         self.lostVoters = lostVoters
         self.security = security

@@ -29,6 +29,9 @@ final class FetchSession: Sendable {
     /// What it remembers.
     var size: Size { state.withLock { $0.size } }
 
+    /// The topic of each partition.
+    var topics: [RequestedTopic] { state.withLock { $0.ordered().map(\.topic) } }
+
     /// What a request of the session is about.
     enum Step {
         case refused(ErrorCode)

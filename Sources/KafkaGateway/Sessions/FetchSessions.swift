@@ -147,6 +147,9 @@ extension FetchSessions {
             ? .whole(sessionID: session.id) : .refused(.invalidFetchSessionEpoch)
     }
 
+    /// The topic of each partition of a session.
+    func topics(of id: Int32) -> [RequestedTopic] { table.withLock { $0[id] }?.topics ?? [] }
+
     /// Ends a session.
     package func close(_ id: Int32) {
         table.withLock { $0.remove(id) }

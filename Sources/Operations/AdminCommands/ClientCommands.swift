@@ -26,9 +26,9 @@ package enum ClientCommands {
     /// `strom migrate`.
     package static let migrate: any ParsableCommand.Type = Migrate.self
 
-    /// The commands for tables, measurements and bug reports.
+    /// The commands for tables, measurements, tests and bug reports.
     package static let tools: [any ParsableCommand.Type] = [
-        LakeCommand.self, RecordCommands.perf, DebugCommand.self,
+        LakeCommand.self, RecordCommands.perf, FaultCommand.self, DebugCommand.self,
     ]
 
     /// The subcommands of `strom cluster` for its state and its voters.

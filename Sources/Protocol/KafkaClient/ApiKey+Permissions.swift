@@ -35,7 +35,7 @@ extension ApiKey {
         case .alterConfigs, .incrementalAlterConfigs, .alterClientQuotas: .alterConfigs
         case .createPartitions, .createAcls, .deleteAcls, .alterReplicaLogDirs, .electLeaders,
             .alterPartitionReassignments, .alterUserScramCredentials, .updateFeatures,
-            .unregisterBroker, .addRaftVoter, .removeRaftVoter, .writeTxnMarkers:
+            .unregisterBroker, .addRaftVoter, .removeRaftVoter, .writeTxnMarkers, .controlFaults:
             .alter
         case .metadata, .listOffsets, .offsetFetch, .findCoordinator, .describeGroups,
             .consumerGroupDescribe, .shareGroupDescribe, .streamsGroupDescribe,

@@ -13,6 +13,24 @@ extension KafkaClient {
         NodeProbe(connection: try connect(to: address, timeoutMs: min(timeoutMs, limitMs)))
     }
 
+    /// A connection to each broker that answers within five seconds, in the order of their ids; there is at least one.
+    package func answeringBrokers() throws(ClientError) -> [(id: Int32, probe: NodeProbe)] {
+        var found: [(id: Int32, probe: NodeProbe)] = []
+        var failure: ClientError = .notReachable(
+            address: "the cluster", reason: "it names no broker")
+        for broker in try metadata(of: []).brokers.sorted(by: { $0.nodeId < $1.nodeId }) {
+            let address = BootstrapAddress(host: broker.host, port: UInt16(clamping: broker.port))
+            do throws(ClientError) {
+                found.append((broker.nodeId, try reach(address, withinMs: 5000)))
+            } catch {
+                whileWaiting("broker \(broker.nodeId) is left out: \(error.message)")
+                failure = error
+            }
+        }
+        guard !found.isEmpty else { throw failure }
+        return found
+    }
+
     /// Whether anything accepts a connection at an address within half a second.
     package static func isListening(at address: BootstrapAddress) -> Bool {
         do {

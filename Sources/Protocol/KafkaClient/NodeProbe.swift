@@ -10,6 +10,16 @@ package struct NodeProbe {
         return response?.errorCode == 0 ? response : nil
     }
 
+    /// Whether the node runs with `--testing`.
+    package var isTesting: Bool { connection.offers(ControlFaultsRequest.self) }
+
+    /// Sends any request.
+    package func ask<Request: RequestMessage>(_ request: Request) throws(ClientError)
+        -> Request.Response
+    {
+        try connection.ask(request)
+    }
+
     /// `Kafka` for a node without DescribeNode, which would tell its version.
     package var impliedVersion: String? { connection.isStrom ? nil : "Kafka" }
 

@@ -45,7 +45,7 @@ extension ApiKey: CustomStringConvertible {
     }
 
     /// The size of a table by ``index``.
-    @inlinable package static var indexCount: Int { 177 }
+    @inlinable package static var indexCount: Int { 178 }
     @inlinable static var kafkaIndexes: Int { 100 }
     @inlinable static var firstOwn: Int16 { 10_000 }
 
@@ -59,7 +59,7 @@ extension ApiKey: CustomStringConvertible {
         (.readSource, "ReadSource"), (.controlTable, "ControlTable"),
         (.reportLoad, "ReportLoad"), (.describeBalance, "DescribeBalance"),
         (.lookUpKeys, "LookUpKeys"), (.describeDiagnostics, "DescribeDiagnostics"),
-        (.describeClients, "DescribeClients"),
+        (.describeClients, "DescribeClients"), (.controlFaults, "ControlFaults"),
     ]
 
     /// The names, by number.
@@ -275,6 +275,7 @@ extension ApiKey {
     package static let readSource: ApiKey = ApiKey(rawValue: 10_074)
     package static let controlTable: ApiKey = ApiKey(rawValue: 10_075)
     package static let describeClients: ApiKey = ApiKey(rawValue: 10_076)
+    package static let controlFaults: ApiKey = ApiKey(rawValue: 10_077)
     package static let lookUpKeys = ApiKey(rawValue: 10_063)
     package static let describeDiagnostics: ApiKey = ApiKey(rawValue: 10_064)
 }

@@ -40,7 +40,7 @@ package struct DataDirectory {
             log = try LogDirectory(
                 on: disk, nodeID: configuration.nodeID,
                 clusterID: cluster == nil ? configuration.clusterID : nil,
-                newClusterID: cluster ?? startup.newClusterID,
+                newClusterID: cluster ?? startup.newClusterID, isForTesting: startup.isTesting,
                 random: &random, adding: &files)
             if let cluster, log.properties.clusterID != cluster {
                 throw DirectoryError.otherCluster(

@@ -31,12 +31,14 @@ struct MetadataLocation {
         isReplaced = used != nil
     }
 
+    var all: [FoundDirectory] { [first] + others }
+
     /// The ids of the node, from any directory; nil if the node is new.
     var properties: MetaProperties? { first.properties ?? witness?.properties }
 
     /// A directory in which Apache Kafka has written logs; nil if there is none, or `first` has no metadata log.
     var usedByKafka: FoundDirectory? {
-        let found = ([first] + others).first {
+        let found = all.first {
             $0.properties?.isOfKafka == true
                 && ($0.hasMetadataLog || DirectoryChecks.hasPartitions($0.disk))
         }

@@ -19,11 +19,11 @@ extension Startup {
         let stopAll: String =
             "stop all nodes, start them with this version, and run `strom cluster upgrade`."
         for address in all.sorted(by: { $0.description < $1.description }) {
-            let request: ApiVersionsRequest = ApiVersionsRequest(from: .ofJoining(nil))
-            guard
-                let features = host.ask(request, at: address, configuration.quorumAccess)?.features,
-                features.contains(where: \.isStrom)
-            else { continue }
+            guard let node = versions(at: address) else { continue }
+            // The data directory of any other node has the mode of its cluster.
+            if metadataLocation.properties == nil { try checkMode(of: node, at: address) }
+            let features: [ClusterFeature] = node.features
+            guard features.contains(where: \.isStrom) else { continue }
             let feature: ClusterFeature? = features.first { $0.name == name }
             let (level, highest): (Int16, Int16) = (feature?.finalized ?? 0, feature?.highest ?? 0)
             if level >= oldest { return }
@@ -42,5 +42,10 @@ extension Startup {
                 )
             }
         }
+    }
+
+    /// What another node says of itself; nil if it does not answer.
+    func versions(at address: QuorumConfiguration.Address) -> ApiVersionsResponse? {
+        host.ask(ApiVersionsRequest(from: .ofJoining(nil)), at: address, configuration.quorumAccess)
     }
 }

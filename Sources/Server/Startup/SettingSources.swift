@@ -18,6 +18,8 @@ package struct SettingSources {
     package var defaults: [(key: String, value: String)] = []
     /// Brokers of the cluster that the node joins.
     package var join: [BootstrapAddress] = []
+    /// Whether `--testing` is given.
+    package var isTesting: Bool = false
 
     package init(environment: [String: String] = [:]) {
         self.environment = environment
@@ -36,7 +38,7 @@ package struct SettingSources {
         if let configFile { file = (configFile, try Self.contents(of: configFile)) }
         var given = GivenSettings(
             flags: flags, environment: environment.map { ($0.key, $0.value) }, file: file,
-            defaults: defaults.map { ($0.key, $0.value) })
+            defaults: (isTesting ? TestingMode.defaults : []) + defaults)
         given.listen(host: host, port: port)
         if let http { given.serveHttp(on: http) }
         return given

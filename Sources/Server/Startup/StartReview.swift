@@ -20,6 +20,7 @@ package struct StartReview {
         warnings = given.warnings
         let configuration: BrokerConfiguration? = reviewValues(of: given)
         note { () throws(Failure) in try TakeoverCheck.checkRetention(location, given) }
+        note { () throws(Failure) in try TestingMode.check(location, isTesting: sources.isTesting) }
         guard let configuration else { return }
         do {
             refusals += try DataMarker(for: configuration).refusals

@@ -16,6 +16,8 @@ package struct Startup {
     let requiresData: Bool
     /// Whether `--join` or `strom.join` is given.
     let isJoining: Bool
+    /// Whether `--testing` is given.
+    let isTesting: Bool
     /// Whether the cluster that the node joins has chosen the node's id.
     let hasChosenNode: Bool
     /// The id of a cluster that this node forms; nil for a random one.
@@ -50,6 +52,7 @@ package struct Startup {
         }
         let join = sources.join.isEmpty ? try Self.joinAddresses(in: given) : sources.join
         isJoining = !join.isEmpty
+        isTesting = sources.isTesting
         let namesNode: Bool = given.namesNode
         hasChosenNode = !namesNode && !join.isEmpty
         let directory = Self.dataDirectory(of: given)
@@ -71,6 +74,10 @@ package struct Startup {
             unused = try SecurityReview(configuration).check(given.values)
         } catch {
             throw Failure(error, in: given)
+        }
+        if isTesting {
+            configuration.logs.quickCheckIntervalMs = TestingMode.quickCheckIntervalMs(
+                beside: given)
         }
         logs = Self.logs(given, on: host)
         requiresData = Self.value("strom.require.data", given).lowercased() == "true"

@@ -223,6 +223,8 @@ extension MessageCase {
         MessageCase(ControlTableResponse.self, "10075_ControlTable.txt", "response"),
         MessageCase(DescribeClientsRequest.self, "10076_DescribeClients.txt", "request"),
         MessageCase(DescribeClientsResponse.self, "10076_DescribeClients.txt", "response"),
+        MessageCase(ControlFaultsRequest.self, "10077_ControlFaults.txt", "request"),
+        MessageCase(ControlFaultsResponse.self, "10077_ControlFaults.txt", "response"),
         MessageCase(DefaultPrincipalData.self, "misc_data.txt", "DefaultPrincipalData"),
         MessageCase(QuorumStateData.self, "misc_data.txt", "QuorumStateData"),
         MessageCase(ConsumerProtocolSubscription.self, "records_consumer_protocol.txt", "ConsumerProtocolSubscription"),

@@ -1,6 +1,8 @@
 /// How the broker looks after its logs.
 package struct LogConfiguration: Sendable, Equatable {
     package var retentionCheckIntervalMs: Int64
+    /// How often retention and compaction also look at the topics with short limits; nil except with `--testing`.
+    package var quickCheckIntervalMs: Int64?
     /// After so long without a controller that knows of a failed data directory, the broker stops.
     package var directoryFailureTimeoutMs: Int64
     package var initialTaskDelayMs: Int64

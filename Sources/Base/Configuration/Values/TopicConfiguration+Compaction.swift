@@ -8,4 +8,16 @@ extension TopicConfiguration {
         guard segmentJitterMs > 0 else { return longest }
         return longest - Int64(seed() % UInt64(min(segmentJitterMs, longest)))
     }
+
+    /// Whether a test can wait for a segment to be closed.
+    package var hasShortSegments: Bool {
+        maxSegmentMs(seed: 0) <= Self.maxShortMs || segmentBytes <= 16 << 20
+    }
+
+    /// Whether a test can wait for retention to delete records.
+    package var hasShortRetention: Bool {
+        (0...Self.maxShortMs).contains(retentionMs) || retentionBytes >= 0 && hasShortSegments
+    }
+
+    private static var maxShortMs: Int64 { 60_000 }
 }

@@ -17,8 +17,8 @@ private struct Cleaning {
     var round: Set<TopicPartition> = []
     /// Whether a log is compacted further than the checkpoint says.
     var isCheckpointDue = false
-    /// Whether the gate has opened, and no thread has woken for that.
-    var isGateOpen: Bool = false
+    /// Whether a thread is to look for work before its time, as when the gate has opened.
+    var isWoken: Bool = false
 }
 
 /// Schedules log compaction: each cleaner thread picks the log with the highest dirty ratio.
@@ -58,10 +58,7 @@ package final class LogCleaner: Sendable {
         let all: [Replica] = core.replicas.inUse
         // An open gate is passed even if nothing is dirty any more, since its answer would be old for a later log.
         guard gate.isOpen || !due(among: all, now: now).isEmpty else { return [] }
-        let time: Timestamp? = gate.pass(at: now, on: core) { [cleaning] in
-            cleaning.withLock { $0.isGateOpen = true }
-            cleaning.wakeAll()
-        }
+        let time: Timestamp? = gate.pass(at: now, on: core) { [weak self] in self?.wake() }
         return due(among: time == nil ? core.replicasShortOfRoom : all, now: time ?? now).map(
             \.replica)
     }
@@ -112,10 +109,20 @@ package final class LogCleaner: Sendable {
     /// - Returns: false once the broker stops.
     package func waitForCompaction(milliseconds: Int64) -> Bool {
         let stopping = cleaning.wait(milliseconds: milliseconds) { cleaning -> Bool? in
-            cleaning.isStopping || exchange(&cleaning.isGateOpen, with: false)
+            cleaning.isStopping || exchange(&cleaning.isWoken, with: false)
                 ? cleaning.isStopping : nil
         }
         return stopping != true
+    }
+
+    /// Ends the wait of a thread if one of these logs needs compaction.
+    func wake(for replicas: [Replica], now: Timestamp) {
+        if !due(among: replicas, now: now).isEmpty { wake() }
+    }
+
+    private func wake() {
+        cleaning.withLock { $0.isWoken = true }
+        cleaning.wakeAll()
     }
 
     /// Tells compaction to end; ``waitForCompaction(milliseconds:)`` says so.

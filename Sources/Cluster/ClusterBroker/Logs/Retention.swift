@@ -46,6 +46,25 @@ final class Retention: Sendable {
                 if core.hasLostController { expireProducers(in: round) }
             },
         ] + PeriodicTask.withLatestSettings(of: core, everyMs: expiryMs, expireProducers)
+            + quickTasks
+    }
+
+    /// With `--testing`, topics with short limits need not wait for the usual checks.
+    ///
+    /// The other topics do wait, because tests write records with fixed old timestamps, and expect to read them.
+    private var quickTasks: [PeriodicTask] {
+        guard let interval = core.configuration.logs.quickCheckIntervalMs else { return [] }
+        return PeriodicTask.withLatestSettings(of: core, everyMs: interval) { [self] in
+            core.replicas.all.lazy.map(\.configuration).contains {
+                $0.hasShortRetention || $0.hasShortSegments
+            }
+        } _: { [self] round in
+            let all: [Replica] = core.replicas.all
+            for replica in all where replica.configuration.hasShortRetention && !core.isStopping {
+                _ = replica.applyRetention(now: round.trustedTime)
+            }
+            cleaner.wake(for: all.filter(\.configuration.hasShortSegments), now: round.trustedTime)
+        }
     }
 
     /// Removes the folders of deleted topics in every round.

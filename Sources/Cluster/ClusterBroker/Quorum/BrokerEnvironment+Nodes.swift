@@ -48,7 +48,9 @@ extension BrokerEnvironment {
             var properties = MetaProperties(
                 nodeID: configuration.nodeID, clusterID: clusterID, directoryID: directoryID,
                 formerIDs: formerIDs)
-            properties.hasJournal = try MetaProperties.load(from: disk)?.hasJournal == true
+            let before: MetaProperties? = try MetaProperties.load(from: disk)
+            properties.hasJournal = before?.hasJournal == true
+            properties.isForTesting = before?.isForTesting == true
             try files.add(MetaProperties.fileName, Array(properties.text.utf8))
         } catch {
             throw .storage("The data directory cannot be written: \(error)")

@@ -69,7 +69,7 @@ package enum InitProducerId: Api {
         return response
     }
 
-    private static func refused(_ code: ErrorCode) -> InitProducerIdResponse {
+    static func refused(_ code: ErrorCode) -> InitProducerIdResponse {
         var response = answer(ProducerIdentity(id: .none, epoch: .none))
         response.errorCode = code.rawValue
         return response

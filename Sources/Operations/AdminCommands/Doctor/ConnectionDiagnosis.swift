@@ -108,6 +108,9 @@ struct ConnectionDiagnosis {
             note(
                 .fine, "protocol",
                 "the broker answers \(connection.offered.count) kinds of requests")
+            if connection.offers(ControlFaultsRequest.self) {
+                note(.doubtful, "mode", "the broker runs with --testing, and is not for production")
+            }
             if let login = identity.login {
                 note(.fine, "login", "the broker accepts it by \(login.mechanism.rawValue)")
             }

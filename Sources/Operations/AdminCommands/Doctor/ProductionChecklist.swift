@@ -22,6 +22,7 @@ struct ProductionChecklist {
     /// An ACL by which everybody may change the ACLs.
     private let openAcl: Acl?
     private let mayMissTopics: Bool
+    private let isTesting: Bool
     /// The tables whose rows stop expiring with `strom cluster upgrade`.
     private let growingTables: [String]
     /// The options with which a command reaches this cluster.
@@ -38,6 +39,7 @@ struct ProductionChecklist {
         review = BrokerReview(brokers: settings, options: options.repeated)
         topics = try client.configs(
             nil, ofTopics: overview.topics.filter { !$0.isInternal }.map(\.name))
+        isTesting = try client.connection().offers(ControlFaultsRequest.self)
         hasQuotas = try !client.quotas(of: []).isEmpty
         // A cluster without an authorizer refuses the request, and has a finding of its own.
         openAcl = (try? client.acls(matching: AclFilter()))?.first {
@@ -97,6 +99,11 @@ struct ProductionChecklist {
     private var health: [Gap?] {
         let count: Int = overview.problems().count
         return [
+            gap(
+                if: isTesting, .failed,
+                "the cluster runs with --testing, and is not for production",
+                "Make a new cluster without that flag, in new data directories.",
+                line: "strom serve --data-dir DIRECTORY"),
             gap(
                 if: count > 0, .failed, "the cluster has \(Count.of(count, "problem"))",
                 "The status says what to do.", run: "cluster status"),

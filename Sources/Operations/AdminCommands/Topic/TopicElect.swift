@@ -7,6 +7,7 @@ import KafkaMessages
 import KafkaProtocol
 import Security
 import Syscalls
+import UserInput
 
 /// `strom topic elect`.
 struct TopicElect: ParsableCommand {
@@ -15,10 +16,13 @@ struct TopicElect: ParsableCommand {
         abstract: "Make the preferred replica the leader of partitions.",
         discussion: """
             The preferred replica of a partition is the first in its list of replicas.
+            --leader first makes another replica the preferred one. The command then
+            returns when the brokers name the new leader.
 
             EXAMPLES
               strom topic elect
               strom topic elect orders payments:0,3
+              strom topic elect orders:0 --leader 2
               strom topic elect orders:1 --unclean
               strom topic elect --from-file partitions.json
 
@@ -36,6 +40,12 @@ struct TopicElect: ParsableCommand {
         help: "Elect any replica if a partition has no leader, even if records are lost.")
     var unclean = false
 
+    @Option(
+        help: ArgumentHelp(
+            "The broker that is to lead, or next for the in-sync replica after the leader.",
+            valueName: "id"))
+    var leader: LeaderChoice?
+
     @Option(help: ArgumentHelp("Read the partitions from this file.", valueName: "file"))
     var fromFile: FilePath?
 
@@ -47,6 +57,9 @@ struct TopicElect: ParsableCommand {
         guard !unclean || !partitions.isEmpty || fromFile != nil else {
             throw ValidationError("Name the partitions that may lose records with --unclean.")
         }
+        guard leader == nil || !unclean && (!partitions.isEmpty || fromFile != nil) else {
+            throw ValidationError("--leader needs partitions, and cannot be used with --unclean.")
+        }
     }
 
     func run() throws {
@@ -56,6 +69,10 @@ struct TopicElect: ParsableCommand {
         let listed =
             try fromFile.map { try PartitionsFile.entries(of: $0, reading: []).map(\.partition) }
             ?? []
+        if let leader {
+            return try LeaderMove(to: leader, by: client, within: options.timeout)
+                .run(named + listed, dryRun, asJSON: options.json)
+        }
         let chosen: [PartitionName]? = partitions.isEmpty && fromFile == nil ? nil : named + listed
         let outcomes =
             try dryRun.isOn

@@ -13,7 +13,8 @@ struct TxnAbort: ParsableCommand {
         abstract: "Abort an open transaction.",
         discussion: """
             With a transactional ID, its coordinator aborts the open transaction, and the
-            producer that began it is fenced. A new producer can use the ID.
+            producer that began it is fenced. A new producer can use the ID. With
+            --fence, the producer is fenced even if no transaction is open.
 
             With --prefix, it aborts the open transactions that a job of Flink or Spark has
             left. Their IDs are its sink.transactional-id-prefix and two numbers. The
@@ -45,6 +46,9 @@ struct TxnAbort: ParsableCommand {
     @Option(help: ArgumentHelp("The first offset of the transaction.", valueName: "offset"))
     var start: Int64?
 
+    @Flag(help: "Fence the producer of the ID even if it has no open transaction.")
+    var fence: Bool = false
+
     @Flag(help: "Do not ask before aborting a prepared transaction.")
     var yes: Bool = false
 
@@ -63,6 +67,9 @@ struct TxnAbort: ParsableCommand {
         }
         guard (partition == nil) == (start == nil) else {
             throw ValidationError("--partition and --start must be used together.")
+        }
+        guard !fence || id != nil else {
+            throw ValidationError("--fence needs a transactional ID.")
         }
         if let partition, partition.partitions?.count != 1 {
             throw ValidationError("--partition takes one partition, such as orders:3.")
@@ -104,6 +111,10 @@ struct TxnAbort: ParsableCommand {
         let state: TransactionState? = try client.abortTransaction(of: id) {
             try confirm([$0], Self.discards, client)
         }
+        if fence, state != .ongoing {
+            try client.fence(transactionalID: id)
+            return try notify("\(id): producer fenced", state == nil ? nil : id)
+        }
         switch state {
         case .ongoing: try notify("\(id): transaction aborted, producer fenced", id)
         case .prepareAbort: try notify("\(id): transaction is already being aborted", id)
@@ -136,7 +147,11 @@ struct TxnAbort: ParsableCommand {
         }
         try Output.print(
             open.isEmpty
-                ? ["nothing to do, no transaction is open"]
+                ? [
+                    fence
+                        ? "the producer \(dryRun.words("fenced"))"
+                        : "nothing to do, no transaction is open"
+                ]
                 : open.map { "\($0.id): transaction \(dryRun.words("aborted"))" })
     }
 

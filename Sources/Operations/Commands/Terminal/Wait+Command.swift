@@ -13,10 +13,12 @@ extension Wait {
         note("waiting for \(subject())")
     }
 
-    /// Calls ``check(for:advice:)``, and then sleeps for up to half a second before the caller polls again.
-    package func pause(for subject: @autoclosure () -> String, advice: String) throws(Failure) {
+    /// Calls ``check(for:advice:)``, and then sleeps for a moment before the caller polls again.
+    package func pause(
+        for subject: @autoclosure () -> String, advice: String, atMostMs limitMs: Int64 = 500
+    ) throws(Failure) {
         try check(for: subject(), advice: advice)
-        Thread.sleep(milliseconds: Int(min(remainingMs, 500)))
+        Thread.sleep(milliseconds: Int(min(remainingMs, limitMs)))
     }
 
     /// Reports a wait for a record that exists but is not returned, as while the object store is unavailable.

@@ -34,6 +34,7 @@ struct Serve: ParsableCommand {
               strom serve --http 8081
               strom serve --port 0 --log-format json
               strom serve --host 0.0.0.0 --join broker1:9092
+              strom serve --testing --port 0 --data-dir "$(mktemp -d)" --exit-on-eof
             """)
 
     @Option(
@@ -93,6 +94,15 @@ struct Serve: ParsableCommand {
             valueName: "level"))
     var logLevel: String?
 
+    @Flag(
+        help:
+            "Run for the tests of an application, with short timers and `strom fault`. Not for production."
+    )
+    var testing: Bool = false
+
+    @Flag(help: "Stop as for SIGTERM when standard input closes.")
+    var exitOnEof: Bool = false
+
     func validate() throws {
         for (flag, value) in [("--data-dir", dataDir), ("--host", host)] where value == "" {
             throw ValidationError("\(flag) is empty. Is a shell variable not set?")
@@ -126,6 +136,8 @@ struct Serve: ParsableCommand {
         options.logFormat = logFormat?.rawValue
         options.logLevel = logLevel
         options.join = join.flatMap { try? BootstrapAddress.parse($0) } ?? []
+        options.isTesting = testing
+        options.exitsOnEOF = exitOnEof
         return options
     }
 }
@@ -148,6 +160,7 @@ extension Serve {
         do {
             Signals.endAtNext()
             Signals.ignoreRequests()
+            let input: InputWatch? = options.exitsOnEOF ? try InputWatch() : nil
             let sources = options.sources
             var startup = try Startup(sources)
             try startup.checkPeerCertificates()
@@ -156,7 +169,7 @@ extension Serve {
             let broker = try Broker(startup)
             let signals = try Signals()
             broker.announce()
-            try broker.serve(until: signals) { log in
+            try broker.serve(until: signals, or: input) { log in
                 do throws(Failure) {
                     let level = try Startup.logLevel(sources)
                     startup.logs.levels.configure(level)

@@ -20,10 +20,12 @@ struct ServeOptions: Equatable {
     var logLevel: String?
     /// Brokers of the cluster that the node joins.
     var join: [BootstrapAddress] = []
+    var isTesting: Bool = false
+    var exitsOnEOF: Bool = false
 
     init() {}
 
-    /// Reads arguments of the form `--name value` or `--name=value`.
+    /// Reads arguments of the form `--name`, `--name value` or `--name=value`.
     ///
     /// It returns nil for anything else, such as `--help`, an unknown flag or `--data-dir $UNSET --port=1`.
     /// ArgumentParser then handles the command line.
@@ -31,6 +33,7 @@ struct ServeOptions: Equatable {
         var rest = Array(arguments)[...]
         while let argument = rest.popFirst() {
             guard argument.hasPrefix("--") else { return nil }
+            if take(argument) { continue }
             let parts = argument.split(
                 separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
             guard let value = parts.count == 2 ? String(parts[1]) : Self.value(from: &rest),
@@ -43,6 +46,16 @@ struct ServeOptions: Equatable {
     private static func value(from rest: inout ArraySlice<String>) -> String? {
         guard let value = rest.popFirst(), !value.hasPrefix("-") else { return nil }
         return value
+    }
+
+    /// Whether the flag is one of those without a value.
+    private mutating func take(_ flag: String) -> Bool {
+        switch flag {
+        case "--testing": isTesting = true
+        case "--exit-on-eof": exitsOnEOF = true
+        default: return false
+        }
+        return true
     }
 
     /// Whether the flag is known and takes the value.
@@ -96,6 +109,7 @@ struct ServeOptions: Equatable {
         sources.configFile = configFile
         sources.defaults = defaults.map { ($0.key, $0.value) }
         sources.join = join
+        sources.isTesting = isTesting
         return sources
     }
 

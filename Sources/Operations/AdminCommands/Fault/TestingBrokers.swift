@@ -1,0 +1,85 @@
+import Commands
+import KafkaClient
+import KafkaMessages
+import KafkaProtocol
+import Syscalls
+
+/// The brokers of a cluster that runs with `--testing`; each keeps its own faults in memory.
+///
+/// Tests kill and pause brokers, so one that does not answer is left out.
+struct TestingBrokers {
+    typealias Fault = ControlFaultsResponse.Faults
+
+    private let client: KafkaClient
+    /// In the order of their ids.
+    private let brokers: [(id: Int32, probe: NodeProbe)]
+
+    init(_ options: ClientOptions) throws {
+        client = try options.client()
+        brokers = try client.answeringBrokers()
+        if let other = brokers.first(where: { !$0.probe.isTesting }) {
+            throw Failure(
+                "broker \(other.id) has no faults, because it was started without --testing",
+                advice: "Start a broker for tests with `strom serve --testing`.")
+        }
+    }
+
+    /// Adds a fault to one broker, or to all for nil, and returns its id; a dry run only checks it.
+    ///
+    /// The first broker gives out the ids, so that commands which run at the same time get different ones.
+    func add(_ fault: ControlFaultsRequest, to broker: Int32?, isDryRun: Bool) throws -> Int32? {
+        let chosen: [NodeProbe] = brokers.filter { broker == nil || $0.id == broker }.map(\.probe)
+        if let broker, chosen.isEmpty {
+            throw Failure("broker \(broker) is not in the cluster, or does not answer")
+        }
+        var request: ControlFaultsRequest = fault
+        let lastIDs: [Int32] = try brokers.map { try ask($0.probe, to: .list, fault).lastId }
+        request.id = Int32(clamping: Int(lastIDs.max() ?? 0) + 1)
+        request.id = try ask(brokers[0].probe, to: isDryRun ? .check : .reserve, request).lastId
+        guard !isDryRun else { return nil }
+        for probe in chosen { _ = try ask(probe, to: .add, request) }
+        return request.id
+    }
+
+    /// One fault, or all for nil, with the sums of the brokers' counts.
+    func faults(_ id: Int32? = nil, clearing: Bool = false) throws -> [Fault] {
+        var request: ControlFaultsRequest = ControlFaultsRequest()
+        request.id = id ?? -1
+        var sums: [Int32: Fault] = [:]
+        var lost: [ClientError] = []
+        for broker in brokers {
+            do {
+                for var fault in try ask(broker.probe, to: clearing ? .clear : .list, request)
+                    .faults
+                where id == nil || fault.id == id {
+                    fault.hits += sums[fault.id]?.hits ?? 0
+                    fault.held += sums[fault.id]?.held ?? 0
+                    sums[fault.id] = fault
+                }
+            } catch let error as ClientError where !error.isAnswer {
+                lost.append(error)
+            }
+        }
+        if lost.count == brokers.count { throw lost[0] }
+        if let id, sums.isEmpty {
+            throw Failure(
+                "there is no fault \(id)",
+                advice: "It was cleared, or its broker has stopped. `strom fault list` shows all.")
+        }
+        return sums.values.sorted { $0.id < $1.id }
+    }
+
+    private func ask(_ broker: NodeProbe, to action: FaultAction, _ request: ControlFaultsRequest)
+        throws -> ControlFaultsResponse
+    {
+        var request: ControlFaultsRequest = request
+        request.action = action.rawValue
+        let response: ControlFaultsResponse = try broker.ask(request)
+        if response.errorCode == ErrorCode.invalidRequest.rawValue, let why = response.errorMessage
+        {
+            throw Failure(why, exitCode: ExitStatus.usage)
+        }
+        try client.check(response.errorCode, "faults", response.errorMessage)
+        return response
+    }
+}

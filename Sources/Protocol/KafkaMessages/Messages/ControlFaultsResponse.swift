@@ -1,0 +1,71 @@
+// swift-format-ignore-file
+// Written by MessageCompiler from Schema/10077_ControlFaults.txt.
+package import Bytes
+
+/// The response of ControlFaults.
+package struct ControlFaultsResponse: ResponseMessage {
+    package static var apiKey: Int16 { 10077 }
+    package static var versions: ClosedRange<Int16> { 0...0 }
+    package static var flexibleFrom: Int16 { 0 }
+
+    package var errorCode: Int16 = 0
+    package var errorMessage: String? = nil
+    package var lastId: Int32 = 0
+    package var faults: [Faults] = []
+
+    package init() {}
+
+    @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
+        errorCode = reader.int16()
+        errorMessage = reader.optionalString(true, nullable: true)
+        lastId = reader.int32()
+        faults = reader.structs(true, version)
+        reader.skipTags(true)
+    }
+
+    @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
+        writer.errorCode(errorCode)
+        writer.optionalString(errorMessage, true, nullable: true)
+        writer.int32(lastId)
+        writer.structs(faults, true, version)
+        writer.noTags(true)
+    }
+
+    /// What one of `faults` holds.
+    package struct Faults: Fields {
+        package var id: Int32 = 0
+        package var api: String = ""
+        package var kind: String = ""
+        package var topic: String? = nil
+        package var group: String? = nil
+        package var clientId: String? = nil
+        package var hits: Int64 = 0
+        package var held: Int32 = 0
+
+        package init() {}
+
+        @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
+            id = reader.int32()
+            api = reader.string(true)
+            kind = reader.string(true)
+            topic = reader.optionalString(true, nullable: true)
+            group = reader.optionalString(true, nullable: true)
+            clientId = reader.optionalString(true, nullable: true)
+            hits = reader.int64()
+            held = reader.int32()
+            reader.skipTags(true)
+        }
+
+        @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
+            writer.int32(id)
+            writer.string(api, true)
+            writer.string(kind, true)
+            writer.optionalString(topic, true, nullable: true)
+            writer.optionalString(group, true, nullable: true)
+            writer.optionalString(clientId, true, nullable: true)
+            writer.int64(hits)
+            writer.int32(held)
+            writer.noTags(true)
+        }
+    }
+}
