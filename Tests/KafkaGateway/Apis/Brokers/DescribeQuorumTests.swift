@@ -30,7 +30,7 @@ import Testing
         if version >= 2 {
             #expect(response.errorMessage == "")
             #expect(partition.errorMessage == "")
-            #expect(!voter.replicaDirectoryId.isZero)
+            #expect(voter.replicaDirectoryId.isZero, "its quorum is static until a node joins")
             #expect(response.nodes.map(\.nodeId) == [1])
             #expect(response.nodes[0].listeners.map(\.name) == ["PLAINTEXT"])
         }

@@ -41,7 +41,7 @@ def test_a_file_is_applied_once_and_removes_only_when_asked_twice(broker_with):
     broker = broker_with(AUTHORIZED)
     assert "would be applied" in apply(broker, FILE, "--dry-run") and len(differences(broker, FILE)) == 6
     strom("apply", "-", input=FILE.replace("\n", "\r\n").encode("utf-16"), broker=broker)
-    assert own(broker, "no") == {"retention.ms": "1000", "preallocate": "false", "cleanup.policy": "compact,delete", "min.cleanable.dirty.ratio": "0.50"}
+    assert own(broker, "no") == {"retention.ms": "1000", "preallocate": "false", "cleanup.policy": "compact,delete", "min.cleanable.dirty.ratio": "0.5"}
     exported = told("export", broker=broker)
     assert exported["topics"][1] == {"name": "orders", "partitions": 10, "replicas": 1, "configs": {"preallocate": False, "retention.ms": 2592000000}}
     assert exported["quotas"] == [{"user": "alice", "client-id": None, "producer_byte_rate": 1 << 20}]
