@@ -32,7 +32,4 @@ def verdicts(request, tmp_path_factory):
 @pytest.mark.timeout(1800)
 def test_case(verdicts, statement, claim):
     row = verdicts[statement, claim]
-    # Only what stands in not-yet.json is skipped.
-    if row["verdict"] == "SKIP":
-        pytest.xfail(row["why"])
     assert row["verdict"] == "PASS", row["why"]

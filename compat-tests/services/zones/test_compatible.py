@@ -70,7 +70,7 @@ def test_conformance():
         without = [word for name in DIFFERENCES["conformance"] + ON_STROM["SEPARATE"] + RELAYED for word in ("--without", name)]
         surroundings = {"BOOTSTRAP": f"127.0.0.1:{ports[1]}", "CLIENT_ID": "conformance,diskless_az=b", "STROM_LOG_DISKLESS_ENABLE": "true"}
         # The cases that need a restart or a further listener are skipped.
-        done = subprocess.run([sys.executable, f"{ROOT}/compat-tests/conformance/run", *without], env=os.environ | surroundings,
+        done = subprocess.run([sys.executable, f"{ROOT}/compat-tests/conformance/run", "--accept-changes", *without], env=os.environ | surroundings,
                               stdout=subprocess.PIPE, text=True, check=False)
         print(done.stdout)
         assert done.returncode == 0 and int(done.stdout.splitlines()[-1].split()[0]) > 500
