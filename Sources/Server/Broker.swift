@@ -97,7 +97,7 @@ package struct Broker {
         access.serveKeyAudits(of: broker.core, version: Version.number)
         admin = try AdminListener(on: adminAddresses, pages, access, logins, startup)
         watch.wait(for: "this node to answer at its advertised address")
-        if !broker.isServing, startup.isJoining { try checkAddress(startup) }
+        if !broker.isServing, startup.isJoining { try checkAddress(startup.configuration) }
         while true {
             // Each round is a step of its own; the node itself reports its waits for the cluster.
             watch.wait(for: "the disks to open the logs, or other nodes to name their cluster")
@@ -271,7 +271,7 @@ extension Broker {
         let configuration = startup.configuration
         return try Node(startup, directories, now: .now(), threads: true) {
             environment throws(Failure) in
-            let advertised: AdvertisedEndpoints = AdvertisedEndpoints(startup, listeners)
+            let advertised: AdvertisedEndpoints = AdvertisedEndpoints(configuration, listeners)
             environment.endpoints = advertised.alone
             environment.nodeEndpoints = advertised.clustered
             environment.controllerEndpoints = advertised.controller
@@ -315,9 +315,8 @@ extension Broker {
     /// Checks that the address which is advertised to other nodes reaches this node.
     ///
     /// A node that has been a member before only logs a warning, because its cluster may need it.
-    private func checkAddress(_ startup: Startup) throws(Failure) {
-        let configuration: BrokerConfiguration = startup.configuration
-        let own: [Endpoint] = AdvertisedEndpoints(startup, listeners).clustered
+    private func checkAddress(_ configuration: BrokerConfiguration) throws(Failure) {
+        let own: [Endpoint] = AdvertisedEndpoints(configuration, listeners).clustered
         guard let endpoint = own.first(where: { $0.name == configuration.quorumListenerName })
         else { return }
         do throws(Failure) {

@@ -14,8 +14,7 @@ struct AdvertisedEndpoints {
     let clustered: [Endpoint]
     let controller: [Endpoint]
 
-    init(_ startup: Startup, _ bound: [BoundListener]) {
-        let configuration: BrokerConfiguration = startup.configuration
+    init(_ configuration: BrokerConfiguration, _ bound: [BoundListener]) {
         func endpoints(
             of listeners: [ListenerEndpoint], _ advertised: [ListenerEndpoint]?,
             host: (ListenerEndpoint, IPAddress) -> String
@@ -33,9 +32,13 @@ struct AdvertisedEndpoints {
                     securityProtocol: listener.security.number)
             }
         }
+        let all: [ListenerEndpoint] = configuration.listeners + configuration.controllerListeners
+        // The default listener is the same whether or not the settings spell it out, and on any port.
+        let hasDefaultListener: Bool =
+            all.count == 1 && all[0].host == "localhost" && all[0].name == "PLAINTEXT"
         // Certificates and Kerberos principals have names, so a name that the operator has chosen comes first.
         func host(of listener: ListenerEndpoint, at address: IPAddress) -> String {
-            if let name = listener.hostName, !startup.given.hasDefaultHost { return name }
+            if let name = listener.hostName, !hasDefaultListener { return name }
             return (address.isAny ? LocalAddresses.primary ?? .loopback4 : address).description
         }
         let advertised: [ListenerEndpoint]? = configuration.advertisedListeners

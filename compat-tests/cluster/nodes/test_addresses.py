@@ -85,7 +85,7 @@ def test_listeners_are_advertised_by_their_host_names() -> None:
                 return sorted(node["Host"] for node in connection.call("DescribeCluster", 1, {"EndpointType": kind})["Brokers"])
 
         assert hosts(alone) == ["alone.test"]
-        until(lambda: hosts(second) == ["first.test", "localhost"], "the names of both brokers")
+        until(lambda: hosts(second) == ["127.0.0.1", "first.test"], "the default listener's address, and the other's name")
         until(lambda: hosts(quorum, 2) == ["first.test"], "the name of the controller")
 
 

@@ -48,7 +48,6 @@ extension GivenSettings {
             listeners = [listeners[0]] + listeners.dropFirst().filter(isProtected)
         }
         if let host { for index in listeners.indices { listeners[index].host = host } }
-        if host != nil { hasDefaultHost = false }
         if let port { listeners[0].port = port }
         if port != nil { sparePorts = [] }
         listeners += all.filter { controllers.contains($0.name) && isProtected($0) }

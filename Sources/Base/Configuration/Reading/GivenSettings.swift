@@ -11,8 +11,6 @@ package struct GivenSettings: Sendable {
     package private(set) var notes: [String] = []
     /// Ports on which the first listener takes connections too, if they are free.
     package internal(set) var sparePorts: [UInt16] = []
-    /// Whether nothing names a host to listen on, so that the listener has the default one.
-    package internal(set) var hasDefaultHost: Bool = true
     /// Whether a variable of OpenTelemetry names the collector or a certificate, whose mistakes must not stop the start.
     package private(set) var hasOtlpVariables: Bool = false
     /// The references to providers that cannot be replaced; the settings must not be used if there is one.
@@ -58,7 +56,6 @@ package struct GivenSettings: Sendable {
         resolveReferences(Dictionary(environment.map { ($0.name, $0.value) }) { first, _ in first })
         adopt(OtlpVariables(environment, beside: values))
         deriveListeners()
-        hasDefaultHost = !namesListeners
         keepSettingsOfListeners()
         noteOtherDirectories()
     }
