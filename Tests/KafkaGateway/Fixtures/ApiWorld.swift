@@ -123,7 +123,7 @@ final class ApiWorld {
         defer { _ = self.context.writeAppends() }
         // What the request before took is given back only now, so that a test can look at it.
         _ = self.context.memory.endWork()
-        let row = try #require(ApiTable.withServices.row(Asked.key))
+        let row = try #require(self.context.table.row(Asked.key))
         let outcome = row.begin(&bytes, 0, context)
         guard !self.context.memory.isPostponed else { throw PutOff() }
         switch outcome {

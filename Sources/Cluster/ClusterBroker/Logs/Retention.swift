@@ -63,7 +63,12 @@ final class Retention: Sendable {
             for replica in all where replica.configuration.hasShortRetention && !core.isStopping {
                 _ = replica.applyRetention(now: round.trustedTime)
             }
-            cleaner.wake(for: all.filter(\.configuration.hasShortSegments), now: round.trustedTime)
+            let compacted: [Replica] = all.filter {
+                $0.configuration.isCompacted && $0.configuration.hasShortSegments
+            }
+            // Compaction ends at the recovery point.
+            for replica in compacted where !core.isStopping { replica.checkpoint() }
+            cleaner.wake(for: compacted, now: round.trustedTime)
         }
     }
 

@@ -25,7 +25,7 @@ struct ServeOptionsTests {
         ["--help"], ["--port"], ["--port", "x"], ["--override", "a"], ["x"],
         ["--log-format", "xml"],
         ["--log-level", "loud"], ["--nonsense", "1"], ["--data-dir", "--port=1"],
-        ["--data-dir", ""], ["--host="],
+        ["--data-dir", ""], ["--host="], ["--testing=false"],
     ])
     func `all else is left to it`(arguments: [String]) {
         #expect(ServeOptions(arguments) == nil)
@@ -45,7 +45,8 @@ struct ServeOptionsTests {
     {
         let arguments = [
             "--data-dir", "/d", "--port", "1", "--host", "h", "--override", "a=b", "--log-format",
-            format, "--log-level", level, "--config", "f", "--default", "c=d",
+            format, "--log-level", level, "--config", "f", "--default", "c=d", "--testing",
+            "--exit-on-eof",
         ]
         let command = try #require(try Root.parsed(["serve"] + arguments) as? Serve)
         #expect(command.options == ServeOptions(arguments))
