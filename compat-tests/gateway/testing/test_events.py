@@ -81,8 +81,8 @@ def test_leaders_move_and_each_broker_of_a_cluster_counts_for_itself():
         # Followers meet no fault, or the records would not be committed.
         add(first, "Fetch hold --times all")
         everywhere = add(first, "Produce lose-response")
-        for leader in [elect("2"), *[None] * 2]:
-            with link(cluster.node(leader or elect("next"))) as c, pytest.raises(Closed):
+        for choice in "2", "next", "next":
+            with link(cluster.node(elect(choice))) as c, pytest.raises(Closed):
                 c.produce(topic, [b"a"])
         assert faults(first, "clear", everywhere) == [(3, 0)]
         assert "no such replica" in strom(first, "topic", "elect", topic, "--leader", "9", code=1)

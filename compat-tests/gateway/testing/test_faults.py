@@ -174,3 +174,4 @@ def test_a_wait_fails_without_a_hit(broker):
     unmet = add(broker, "EndTxn hold")
     assert f"waiting for fault {unmet}" in strom(broker, "fault", "wait", unmet, "--timeout", "1", code=1)
     assert "there is no fault 999" in strom(broker, "fault", "wait", "999", code=1)
+    assert (faults(broker, "clear", "999"), faults(broker)) == ([], [(0, 0)])

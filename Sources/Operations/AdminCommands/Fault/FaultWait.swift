@@ -28,6 +28,12 @@ struct FaultWait: ParsableCommand {
         let wait: Wait = Wait(limitMs: options.timeout.milliseconds) { Notice.print($0) }
         while true {
             let faults: [TestingBrokers.Fault] = try brokers.faults(id)
+            guard !faults.isEmpty else {
+                throw Failure(
+                    "there is no fault \(id)",
+                    advice:
+                        "It was cleared, or its broker has stopped. `strom fault list` shows all.")
+            }
             if faults.contains(where: { $0.hits > 0 }) {
                 return try FaultList.print(faults, asJSON: options.json)
             }

@@ -61,11 +61,6 @@ struct TestingBrokers {
             }
         }
         if lost.count == brokers.count { throw lost[0] }
-        if let id, sums.isEmpty {
-            throw Failure(
-                "there is no fault \(id)",
-                advice: "It was cleared, or its broker has stopped. `strom fault list` shows all.")
-        }
         return sums.values.sorted { $0.id < $1.id }
     }
 
