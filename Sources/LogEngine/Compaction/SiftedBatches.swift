@@ -5,7 +5,7 @@ package import Telemetry
 
 /// The first batches of a slice, as a consumer gets them: without the moved keys of a rescaling, and with a ``GapBatch``.
 ///
-/// Every batch stays, if need be without records. So offsets, transactions and their markers are as in the log.
+/// Offsets, transactions and their markers are as in the log. Without a gap batch, every batch stays, if need be without records.
 package struct SiftedBatches: Sendable {
     /// The batches in the log that it stands for.
     package let source: FileSlice
@@ -36,6 +36,7 @@ package struct SiftedBatches: Sendable {
                 try batch.validate()
                 var end: Offset = header.recordCount == 0 ? recordsEnd : header.nextOffset
                 var sifted: FilteredBatch = .whole
+                let kept: Int = output.count
                 if !header.isControl, header.recordCount > 0, keyFilter != nil || header.hasGaps {
                     end = recordsEnd
                     sifted = try batch.sift(horizon: nil, taking: memory.expand, into: &output) {
@@ -49,7 +50,9 @@ package struct SiftedBatches: Sendable {
                 case .empty: _ = header.writeEmpty(into: &output)
                 case .rewritten: break
                 }
-                hasChanged = hasChanged || sifted != .whole
+                let isLeftOut: Bool = gap.map { end <= max($0.offset, recordsEnd) } == true
+                if isLeftOut { output.truncate(to: kept) }
+                hasChanged = hasChanged || isLeftOut || sifted != .whole
                 position += header.byteCount
                 last = header
                 recordsEnd = end

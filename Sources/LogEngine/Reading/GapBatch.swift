@@ -9,23 +9,24 @@ import Syscalls
 ///
 /// - librdkafka takes a response without a record for one that was too large, and reports an error after ten of them,
 ///   unless it has a control batch. Its position, and so the committed offset, passes only records and markers.
-/// - aiokafka fails at a control batch without a record, if it reads only committed records.
-/// - kafka-python up to 2.0.2 fails at a response without a record. It gives markers to the application, but drops all that
-///   precedes the offset that it has asked for.
+/// - KafkaJS goes on only behind a record or a marker, and aiokafka fails at a control batch without one.
+/// - kafka-python up to 2.0.2 fails at a response without a record. kafka-go then goes back to offset 1, and it crashes at
+///   two batches without records. Both give markers to the application, but drop all that precedes the offset that they
+///   have asked for.
+/// - Sarama skips one offset for each batch whose records all precede its position.
 ///
-/// So the response ends with a control batch that covers these offsets. It belongs to no producer, and is not stored.
+/// So the response has only batches with a record for the consumer, and ends with a control batch that covers the other
+/// offsets. That batch belongs to no producer, and is not stored.
 package struct GapBatch: Sendable {
     /// What a consumer does with the markers of transactions.
     package enum Consumer: Sendable {
-        /// It reads only committed records, so it knows markers. It gets one at the last offset.
-        case committed
-        /// It may not know them, and gets none.
-        case uncommitted
-        /// It does not know them, and needs a record. It gets a marker before its offset.
+        /// It passes over them, and gets one at the last offset.
+        case current
+        /// It may take them for records. It gets one before its offset, and only if the response has nothing else.
         case old
     }
 
-    private let offset: Offset
+    let offset: Offset
     private let consumer: Consumer
 
     /// For a consumer that fetches from `offset` on.
@@ -41,19 +42,17 @@ package struct GapBatch: Sendable {
         -> Bool
     {
         let start: Offset = max(offset, recordsEnd)
-        guard start <= last.lastOffset, start == offset || consumer == .committed else {
+        guard start <= last.lastOffset, start == offset || consumer == .current else {
             return false
         }
         let lastDelta: Int32 = Int32(clamping: start.distance(to: last.lastOffset))
         var batch: RecordBatchBuilder = RecordBatchBuilder()
-        if consumer != .uncommitted {
-            let delta: Int32 = consumer == .old ? -1 : lastDelta
-            batch.header.lastOffsetDelta = delta - 1
-            // The value has a version and the epoch of a coordinator.
-            batch.append(
-                timestamp: last.maxTimestamp, key: ControlRecord.key(.commit),
-                value: [UInt8](repeating: 0, count: 6), offsetDelta: delta)
-        }
+        let delta: Int32 = consumer == .old ? -1 : lastDelta
+        batch.header.lastOffsetDelta = delta - 1
+        // The value has a version and the epoch of a coordinator.
+        batch.append(
+            timestamp: last.maxTimestamp, key: ControlRecord.key(.commit),
+            value: [UInt8](repeating: 0, count: 6), offsetDelta: delta)
         batch.header.attributes.isControl = true
         batch.header.baseOffset = start
         batch.header.lastOffsetDelta = lastDelta
@@ -77,5 +76,15 @@ extension FileSlice {
             return true
         }
         return hasGaps
+    }
+
+    /// Whether one of its batches has no record; it reads their headers.
+    package var hasEmptyBatch: Bool {
+        var isEmpty: Bool = false
+        try? forEachHeader { header, _ in
+            isEmpty = header.recordCount == 0
+            return !isEmpty
+        }
+        return isEmpty
     }
 }

@@ -53,32 +53,39 @@ import Testing
         }
     }
 
-    /// The offsets of the control batch that ends the response, and the number of its records.
-    private func gap(_ batches: [[String]], from offset: Int64, for consumer: GapBatch.Consumer)
-        throws -> String?
+    /// The number of records and the offsets of each batch that a consumer gets.
+    private func given(_ batches: [[String]], from offset: Int64, to consumer: GapBatch.Consumer)
+        throws -> [String]
     {
         let gap = GapBatch(from: Offset(rawValue: offset), for: consumer)
-        var rest = try sift(bytes(batches), gap: gap).bytes ?? []
+        var rest = try #require(try sift(bytes(batches), gap: gap).bytes)
+        var found: [String] = []
         while let header = RecordBatchHeader(unsafe rest.span.bytes) {
-            if header.isControl {
-                return "\(header.recordCount) in \(header.baseOffset)...\(header.lastOffset)"
-            }
+            let content = header.isControl ? "marker" : "\(header.recordCount)"
+            found.append("\(content) in \(header.baseOffset)...\(header.lastOffset)")
             rest.removeFirst(header.byteCount)
         }
-        return nil
+        return found
     }
 
-    @Test func `a response without a record for its consumer ends with a control batch`() throws {
-        #expect(try gap([["d"], ["d", "d"]], from: 0, for: .committed) == "1 in 0...11")
-        #expect(try gap([["d"], ["d", "d"]], from: 0, for: .uncommitted) == "0 in 0...11")
-        #expect(try gap([["a", "d", "d"]], from: 1, for: .old) == "1 in 1...2")
+    @Test(arguments: [GapBatch.Consumer.current, .old])
+    func `a response without a record for its consumer has only a control batch`(
+        consumer: GapBatch.Consumer
+    ) throws {
+        #expect(try given([["d"], ["d", "d"]], from: 0, to: consumer) == ["marker in 0...11"])
+        #expect(try given([["a", "d", "d"]], from: 1, to: consumer) == ["marker in 1...2"])
     }
 
-    @Test func `behind its last record, only a reader of committed records gets one`() throws {
-        #expect(try gap([["a", "d"], ["d"]], from: 0, for: .committed) == "1 in 1...10")
-        #expect(try gap([["a", "d"], ["d"]], from: 0, for: .uncommitted) == nil)
-        #expect(try gap([["a", "d"], ["d"]], from: 0, for: .old) == nil)
-        #expect(try gap([["d"], ["d", "a"]], from: 0, for: .committed) == nil)
+    @Test func `behind its last record, only a consumer that knows markers gets one`() throws {
+        let batches = [["a", "d"], ["d"]]
+        #expect(try given(batches, from: 0, to: .current) == ["1 in 0...1", "marker in 1...10"])
+        #expect(try given(batches, from: 0, to: .old) == ["1 in 0...1"])
+    }
+
+    @Test func `a consumer gets no batch without a record from its offset on`() throws {
+        let batches = [["a", "d"], ["d"], ["d", "a"]]
+        #expect(try given(batches, from: 0, to: .old) == ["1 in 0...1", "1 in 20...21"])
+        #expect(try given(batches, from: 1, to: .current) == ["1 in 20...21"])
     }
 
     @Test func `a damaged batch gets no new checksum`() throws {

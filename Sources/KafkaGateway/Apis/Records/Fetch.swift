@@ -183,11 +183,8 @@ extension Fetch {
             guard Fetch.replicaID(request, version: context.version) < 0,
                 !context.connection.isFromStrom
             else { return nil }
-            if request.isolationLevel == ReadRequest.Isolation.readCommitted.rawValue {
-                return .committed
-            }
-            // kafka-python up to 2.0.2 knows no later version.
-            return context.version == 4 ? .old : .uncommitted
+            // kafka-go knows no version after 10, and kafka-python up to 2.0.2 none after 4.
+            return context.version <= 10 ? .old : .current
         }
 
         /// How long the fetch of another broker may wait.

@@ -153,7 +153,7 @@ struct FetchReading {
             read(replica, at: target.offset, request, limits, into: &part, in: loop)
             if part.isCatchingUp { catchUpCount += part.byteCount }
             if let consumer = limits.consumer,
-                Self.mayNeedGap(part.result, for: consumer, at: target, of: topic)
+                Self.mayNeedGap(part.result, limits, at: target, of: topic)
             {
                 part.gap = GapBatch(from: target.offset, for: consumer)
             }
@@ -162,13 +162,14 @@ struct FetchReading {
 
     /// Only a derived log can end with offsets that have no record, so the headers of other logs are not read for that.
     private static func mayNeedGap(
-        _ result: borrowing ReadResult, for consumer: GapBatch.Consumer, at target: FetchTarget,
+        _ result: borrowing ReadResult, _ limits: Limits, at target: FetchTarget,
         of topic: TopicImage
     ) -> Bool {
         guard let slice = result.slice else { return false }
         if slice.mayBeginWithGap || result.keyFilter != nil { return true }
-        return consumer == .committed && !result.hasMore
-            && topic.isDerived(target.partition, at: target.offset) && slice.mayEndWithGap
+        guard topic.isDerived(target.partition, at: target.offset) else { return false }
+        if limits.consumer == .old { return slice.hasEmptyBatch }
+        return limits.seesCommittedOnly && !result.hasMore && slice.mayEndWithGap
     }
 
     private func request(for target: FetchTarget, _ limits: Limits) -> ReadRequest {

@@ -61,7 +61,7 @@ import Testing
         try world.proceed(held)
         world.runServices()
         try world.proceed(held)
-        #expect(byteCount(of: held) == 2 * RecordBatchHeader.byteCount, "an empty batch and a gap")
+        #expect(byteCount(of: held) == RecordBatchHeader.byteCount + 17, "only a marker")
     }
 
     @Test
