@@ -208,9 +208,10 @@ bench-build:
 bench-test:
 	$(SWIFT) test --package-path benchmarks
 
-connectors: ## Builds the jars for Flink and Spark in dist.
+connectors: ## Builds the jars for Flink, Spark and JUnit in dist; the last has the program if `make package` ran before.
 	scripts/install-dependencies default-jdk-headless python3-venv
 	connectors/build.py dist
+	packaging/junit-jar dist
 
 package: DEBUG_INFO = dwarf
 package: $(PROGRAM) ## Builds the Debian package, a tarball, the Python wheel and their symbols in dist (STROM=PATH packages that binary).

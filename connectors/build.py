@@ -1,14 +1,16 @@
 #!/usr/bin/env python3
 """Builds the connectors' jars with javac, against the jars that PyPI has of Flink, Spark and Kafka's clients.
 
-    connectors/build.py FOLDER [flink] [spark]
+    connectors/build.py FOLDER [flink] [spark] [junit]
 
 It keeps what it downloads in connectors/.jars. The jars of a release come from pom.xml, which needs Maven Central.
+The extension for JUnit has no other build than this one; packaging/junit-jar installs what it needs.
 """
 
 import argparse
 import fcntl
 import fnmatch
+import re
 import shutil
 import subprocess
 import sys
@@ -26,6 +28,12 @@ FLINK_VERSIONS: list[str] = ["1.20.5", "2.0.2", "2.1.3", "2.2.1", "2.3.0"]
 SPARK_VERSIONS: list[str] = ["3.5.10", "4.0.5", "4.1.4", "4.2.1", "4.3.0"]
 # The version for the module flink-2.1.
 FLINK_21: str = FLINK_VERSIONS[2]
+# The extension for JUnit is compiled against the system's jars, which packaging/junit-jar installs.
+SYSTEM_JARS: Path = Path("/usr/share/java")
+JUNIT: list[Path] = [SYSTEM_JARS / f"{name}.jar" for name in ("junit-jupiter-api", "junit-platform-commons", "opentest4j", "apiguardian-api")]
+SPRING: list[Path] = [SYSTEM_JARS / f"spring3-{name}.jar" for name in ("test", "context", "beans", "core")]
+# What it takes from a tarball.
+PACKED: str = r"bin/strom$|lib/strom/|share/doc/strom/(LICENSE|third-party-licenses|libraries/)"
 
 
 def flink(version: str = FLINK_VERSIONS[0]) -> list[Path]:
@@ -96,12 +104,30 @@ def compile_connector(engine: str, classes: Path) -> None:
     shutil.copy(kafka(), classes / "strom/kafka/kafka-clients.jar")
 
 
+def compile_extension(classes: Path, tarballs: Iterable[Path]) -> None:
+    """Leaves in a folder what the jar for JUnit has, with an archive of each tarball's program, libraries and licenses."""
+    compile_java([HERE / "junit/src/main"], classes, JUNIT + SPRING)
+    shutil.copytree(HERE / "junit/src/main/resources", classes, dirs_exist_ok=True)
+    for tarball in tarballs:
+        platform: str = tarball.name[tarball.name.rindex("linux-") :].removesuffix(".tar.gz")
+        target: Path = classes / f"strom/junit/{platform}.zip"
+        if target.exists():
+            sys.exit(f"{tarball.parent} has several tarballs for {platform}: remove the old ones")
+        with zipfile.ZipFile(target, "w") as archive:
+            for name, packed in members(tarball):
+                if re.match(PACKED, path := name.partition("/")[2]):
+                    archive.writestr(path, packed.read())
+
+
 def build(engine: str, folder: Path) -> Path:
     """Builds the one jar that an engine needs."""
     target = folder / f"strom-{engine}.jar"
     folder.mkdir(parents=True, exist_ok=True)
     with tempfile.TemporaryDirectory() as scratch:
-        compile_connector(engine, Path(scratch))
+        if engine == "junit":
+            compile_extension(Path(scratch), folder.glob("strom-*-linux-*.tar.gz"))
+        else:
+            compile_connector(engine, Path(scratch))
         with zipfile.ZipFile(target, "w", zipfile.ZIP_DEFLATED) as jar:
             for file in sorted(filter(Path.is_file, Path(scratch).rglob("*"))):
                 jar.write(file, file.relative_to(scratch))
@@ -114,7 +140,7 @@ def main() -> None:
     parser.add_argument("engines", nargs="*", default=["flink", "spark"])
     options = parser.parse_args()
     for engine in options.engines:
-        if engine not in ("flink", "spark"):
+        if engine not in ("flink", "spark", "junit"):
             parser.error(f"there is no connector for {engine}")
         try:
             print(build(engine, options.folder))

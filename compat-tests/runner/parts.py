@@ -135,6 +135,7 @@ NEAREST = {
     "Sources/System": "system/platforms",
     "Sources/Tables": "web/api tables/keyed tables/life tables/writing operations/cli",
     "connectors": "tables/engines",
+    "connectors/junit": "packages/junit",
     "packaging/helm": "packages/helm",
     "scripts": "system/platforms",
 }
