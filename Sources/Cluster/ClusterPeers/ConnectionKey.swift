@@ -63,7 +63,7 @@ package struct ConnectionKey: Hashable, Sendable {
         case liveness
         /// Asks for the offsets of groups that the node coordinates.
         case groupOffsets
-        /// Copies of damaged batches.
+        /// Copies of damaged batches, and rare questions about what a replica may delete.
         case copies
         /// Fetches of partitions that this broker follows: one at a time, as for ``quorum``.
         case replication(Int)

@@ -12,6 +12,8 @@ package final class PauseDetector: Sendable {
 
     /// A follower that still follows this broker fetches several times in this time.
     private static let followerSilenceMs: Int64 = 2000
+    /// A broker that has lost its controller asks the others several times in this time.
+    private static let listingMs: Int64 = 5000
 
     private struct State {
         var last: Instant?
@@ -20,6 +22,8 @@ package final class PauseDetector: Sendable {
         /// When the last heartbeat was sent that the controller has answered.
         var confirmedAt: Instant?
         var fetchedAt: [Int32: Instant] = [:]
+        /// When the last question was sent to which another broker has named this one as unfenced.
+        var listedAt: [Int32: Instant] = [:]
         var lacksMetadata = false
         var isInDoubt = false
 
@@ -66,6 +70,22 @@ package final class PauseDetector: Sendable {
         check(at: now)
             && state.withLock { $0.confirmedAt }.map { now.milliseconds(since: $0) > limitMs }
                 == true
+    }
+
+    /// Notes that another broker, asked at that time, knew of no fencing of this one.
+    func note(listingBy broker: Int32, askedAt time: Instant) {
+        state.withLock { $0.listedAt[broker] = time }
+    }
+
+    /// Whether another broker has no controller either: it lists this one a whole session after a controller would have fenced it.
+    func sharesLoss(with broker: Int32, at now: Instant) -> Bool {
+        state.withLock { state in
+            guard let listed = state.listedAt[broker], let confirmed = state.confirmedAt else {
+                return false
+            }
+            return listed.milliseconds(since: confirmed) > 2 * limitMs
+                && now.milliseconds(since: listed) <= Self.listingMs
+        }
     }
 
     /// Notes that a broker follows this one.

@@ -1,5 +1,3 @@
-import ClusterReplication
-import LogEngine
 import Syscalls
 
 /// Brings work that a thread tries again and again through the ``MetadataBarrier``, without blocking that thread.
@@ -49,20 +47,6 @@ package final class MetadataGate: Sendable {
             round.trustedTime = time
             return round
         }
-    }
-}
-
-extension BrokerCore {
-    /// The replicas whose retention and compaction do not wait at a gate.
-    ///
-    /// A broker that has lost its controller may only be cut off, so it deletes nothing by settings that it cannot confirm
-    /// while half of a disk is free. The other half is for new records, for compaction, and for the delay of deletions.
-    var replicasShortOfRoom: [Replica] {
-        guard hasLostController else { return [] }
-        return storage.directories.filter { directory in
-            directory.isOnline
-                && (try? directory.files.disk.space()).map { $0.available < $0.total / 2 } == true
-        }.flatMap { storage.share(of: $0, in: replicas.inUse) }
     }
 }
 
