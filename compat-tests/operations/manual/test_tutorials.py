@@ -5,13 +5,10 @@ The test of Debezium in `java` runs the fourth tutorial.
 
 import os
 import re
-import shutil
-import subprocess
-import sys
-import tempfile
 from pathlib import Path
 
 import pytest
+from lib.package import run_tests
 from lib.pages import Command, Page
 from lib.programs import passes
 from lib.reader import readers_shell
@@ -38,15 +35,9 @@ def test_the_demo_of_the_readme_can_be_pasted(heading):
         assert printed == readme_block(heading, "text").splitlines(), "\n".join(printed)
 
 
-def test_the_test_of_the_readme_passes():
-    with tempfile.TemporaryDirectory(prefix="strom-readme-") as folder:
-        package = shutil.copytree(Path(ROOT, "packaging/python/src/strom"), Path(folder, "strom"), ignore=shutil.ignore_patterns("bin"))
-        (package / "bin").mkdir()
-        (package / "bin/strom").symlink_to(os.path.abspath(binary()))
-        Path(folder, "test_orders.py").write_text(readme_block("As the broker of a test suite", "python"))
-        done = subprocess.run([sys.executable, "-m", "pytest", "-q", "-p", "strom.plugin", "test_orders.py"], cwd=folder, text=True,
-                              capture_output=True, env=os.environ | {"PYTEST_DISABLE_PLUGIN_AUTOLOAD": "1"})
-        assert done.returncode == 0 and "1 passed" in done.stdout, done.stdout + done.stderr
+def test_the_test_of_the_readme_passes(tmp_path):
+    output = run_tests(tmp_path, readme_block("As the broker of a test suite", "python"))
+    assert "\n1 passed in " in output, output
 
 
 def test_the_tutorials_follow_one_another():

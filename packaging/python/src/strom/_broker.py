@@ -5,18 +5,23 @@ from __future__ import annotations
 import atexit
 import os
 import re
-import selectors
 import shutil
 import signal
 import subprocess
 import time
 import traceback
 import warnings
+from collections import deque
+from contextlib import contextmanager, suppress
 from pathlib import Path
 from types import TracebackType
-from typing import Any, Callable, List, Mapping, Optional, Sequence, Type, TypeVar
+from typing import Any, Callable, Deque, Iterator, List, Mapping, Optional, Sequence, Set, Tuple, Type, TypeVar
 
+from strom._commands import BrokerError, Commands, environment
 from strom._contents import Contents, Setting, Topics, as_text
+from strom._events import Events
+from strom._faults import Fault
+from strom._output import HTTP, READY, SERVING, UNKNOWN, first_line, last_lines, log_in
 from strom._processes import BINARY, new_folder
 from strom._quorum import Quorum, knows_all_voters
 from strom._rows import read
@@ -25,22 +30,18 @@ from strom._writing import write
 
 Self = TypeVar("Self", bound="Broker")
 
-READY = re.compile(r"strom ready kafka=(\S+):(\d+) ")
-HTTP = re.compile(r" admin=(\S+):(\d+)$")
-UNKNOWN = re.compile(r"(\S+ is not a setting and has no effect[^\n\"]*)")
-SERVING = re.compile(r'kafka"?[=:]"?((?:[^\s",]+:\d+,?)+)')
+# The settings that name other nodes.
+JOINING: Tuple[str, ...] = ("strom.join", "controller.quorum.voters", "controller.quorum.bootstrap.servers")
 # Seconds in which a broker must start. It takes milliseconds, but a busy machine can delay it.
 PATIENCE = 60
 
-# The brokers whose processes run. The report of a failed test shows their logs.
-running: List[Broker] = []
+# The brokers that have started and are not deleted, also those that are stopped.
+started: List[Broker] = []
+# The reports of the brokers that were deleted last. A failed test shows the logs of both kinds.
+deleted: Deque[Tuple[str, str]] = deque(maxlen=100)
 
 
-class BrokerError(Exception):
-    """The broker did not start. The message has the end of its log."""
-
-
-class Broker:
+class Broker(Events):
     """A Kafka broker on a free port of this machine, with a fresh data directory.
 
     Keyword arguments are settings of the broker: `num_partitions=3` sets `num.partitions`. With `join`, it becomes part of
@@ -51,11 +52,13 @@ class Broker:
     also if that is killed. Its data is then deleted.
 
     Writes are confirmed before they are on the disk, because that is faster. `strom_durability="sync"` changes that.
+    It runs as `strom serve --testing`, with short timers and faults. `testing=False` gives it the timers of production.
     """
 
     def __init__(self, *, join: Optional[Broker] = None, topics: Topics = (), users: Optional[Mapping[str, str]] = None,
                  **settings: Setting) -> None:
         self._has_http = bool(settings.pop("http", False))
+        self._wants_testing: Optional[bool] = bool(settings.pop("testing")) if "testing" in settings else None
         self._http_host, self._http_port = "", 0
         self._contents = Contents(topics, users or {})
         self._settings = self._contents.with_logins({name.replace("_", "."): as_text(value) for name, value in settings.items()})
@@ -67,28 +70,33 @@ class Broker:
         self._home: Optional[Path] = None
         self._process: Optional[subprocess.Popen[bytes]] = None
         self._host, self._port = "", 0
+        self._node_id: int = -1
         self._is_ready = False
+        self._is_paused: bool = False
+        # The faults that its process has.
+        self._faults: Set[Fault] = set()
+        # Whether anybody has asked for its address, its files or its process.
+        self._is_used: bool = False
         self._quorum: Quorum[Broker] = Quorum(self)
 
     @property
     def bootstrap(self) -> str:
         """The address for clients, such as 127.0.0.1:41235. It stays the same when the broker is started again."""
-        if not self._port:
-            self.start()
-        return f"{self._host}:{self._port}"
+        self._use()
+        return self._address
 
     @property
     def url(self) -> str:
         """The URL of the schema registry, such as http://127.0.0.1:41236. It stays the same when the broker is started again."""
         if not self._has_http:
             raise BrokerError("The broker serves no HTTP: create it with http=True.")
-        if not self._port:
-            self.start()
+        self._use()
         return f"http://{self._http_host}:{self._http_port}"
 
     @property
     def home(self) -> Path:
         """The folder with the data directory `data` and the file `log`."""
+        self._is_used = True
         if self._home is None:
             self._home = new_folder()
         return self._home
@@ -96,12 +104,12 @@ class Broker:
     @property
     def log(self) -> str:
         """What the broker has logged since its first start."""
-        path = self.home / "log"
-        return path.read_text(encoding="utf-8", errors="replace") if path.exists() else ""
+        return log_in(self.home)
 
     @property
     def pid(self) -> Optional[int]:
         """The id of the process while it runs."""
+        self._is_used = True
         return self._process.pid if self._process is not None and self._process.poll() is None else None
 
     def read(self, *arguments: str, **options: Any) -> Any:
@@ -136,10 +144,11 @@ class Broker:
         command, is_new = self._command(), not self._port
         with open(self.home / "log", "ab") as log:
             self._process = subprocess.Popen(
-                command, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=log, cwd=self.home, env=_environment(),
+                command, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=log, cwd=self.home, env=environment(),
                 start_new_session=True,
             )
-        running.append(self)
+        if self not in started:
+            started.append(self)
         if self._join is not None and self._quorum.voters == [self]:
             self._quorum = self._join._quorum
             self._quorum.members.append(self)
@@ -164,7 +173,10 @@ class Broker:
 
     def delete(self) -> None:
         """Ends the broker and deletes its data."""
-        self.kill()
+        self._end(signal.SIGKILL)
+        if self in started:
+            started.remove(self)
+            deleted.append(self._report)
         if self._home is not None:
             shutil.rmtree(self._home, ignore_errors=True)
         self._home, self._port, self._http_port = None, 0, 0
@@ -180,7 +192,58 @@ class Broker:
         self.delete()
 
     def __repr__(self) -> str:
-        return f"<strom.Broker {self._host}:{self._port}>" if self._port else "<strom.Broker, not started>"
+        return f"<strom.Broker {self._address}>" if self._port else "<strom.Broker, not started>"
+
+    def _use(self) -> None:
+        self._is_used = True
+        if not self._port:
+            self.start()
+
+    def _targets(self) -> Sequence[Broker]:
+        self._use()
+        return [self]
+
+    @property
+    def _fault_options(self) -> List[str]:
+        return [f"--broker={self._node_id}"]
+
+    @property
+    def _commands(self) -> Commands:
+        return Commands(BINARY, self.bootstrap, self._contents.node_login)
+
+    @contextmanager
+    def _frozen(self) -> Iterator[None]:
+        process = self._process
+        assert process is not None
+        self._keep_hits()
+        process.send_signal(signal.SIGSTOP)
+        self._is_paused = True
+        try:
+            # A thread can still answer a request after the signal is sent. This returns when all threads have stopped.
+            os.waitid(os.P_PID, process.pid, os.WSTOPPED | os.WEXITED | os.WNOWAIT)
+            yield
+        finally:
+            process.send_signal(signal.SIGCONT)
+            self._is_paused = False
+
+    def _keep_hits(self) -> None:
+        """Tells the open blocks of their hits, while this broker can still be asked."""
+        for fault in self._faults:
+            if not fault._has_fired:
+                fault._note_hits("list")
+
+    @property
+    def _address(self) -> str:
+        return f"{self._host}:{self._port}"
+
+    @property
+    def _report(self) -> Tuple[str, str]:
+        """The section for the report of a failed test: a title, and the end of the log."""
+        return f"Log of the broker {self._address}", last_lines(log_in(self._home)) if self._home else ""
+
+    @property
+    def _answers(self) -> bool:
+        return self._is_running and self._is_ready and not self._is_paused
 
     @property
     def _is_running(self) -> bool:
@@ -194,12 +257,14 @@ class Broker:
     def _await_ready(self) -> None:
         if self._process is None or self._is_ready:
             return
-        line = _first_line(self._process)
+        line = first_line(self._process, PATIENCE)
         ready, http = READY.match(line), HTTP.search(line)
         if ready is None:
-            self.kill()
+            self._end(signal.SIGKILL)
+            if not self._port:
+                started.remove(self)
             raise BrokerError("The broker did not start:\n" + last_lines(self.log))
-        self._host, self._port, self._is_ready = ready[1], int(ready[2]), True
+        self._host, self._port, self._node_id, self._is_ready = ready[1], int(ready[2]), int(ready[3]), True
         if http is not None:
             self._http_host, self._http_port = http[1], int(http[2])
 
@@ -218,7 +283,7 @@ class Broker:
 
     def _create_contents(self) -> None:
         try:
-            self._contents.create(BINARY, self.bootstrap, _environment(), BrokerError)
+            self._contents.create(self._commands)
         except BrokerError:
             self.delete()
             raise
@@ -240,8 +305,23 @@ class Broker:
         directories = self._settings.get("metadata.log.dir") or self._settings.get("log.dirs", "data")
         return self.home / directories.split(",")[0]
 
+    @property
+    def _is_testing(self) -> bool:
+        """Whether it gets `--testing`. A broker refuses a data directory or a cluster that was made in the other mode."""
+        if self._wants_testing is not None:
+            return self._wants_testing
+        for directory in [self._metadata, *(self.home / each.strip() for each in self._settings.get("log.dirs", "data").split(","))]:
+            with suppress(OSError):
+                return b"strom.testing=true" in (directory / "meta.properties").read_bytes().splitlines()
+        if self._join is not None:
+            return self._join._is_testing
+        ports: List[str] = [port for name in JOINING for port in re.findall(r":(\d+)\s*(?:,|$)", self._settings.get(name, ""))]
+        return not ports or any(other._is_testing for other in started if other is not self and set(other._ports) & set(ports))
+
     def _command(self) -> List[str]:
         command = [BINARY, "serve", "--data-dir", str(self.home / "data"), "--default", "strom.durability=async"]
+        if self._is_testing:
+            command.append("--testing")
         if "listeners" not in self._settings:
             command += ["--port", str(self._port)]
         if self._has_http:
@@ -264,17 +344,20 @@ class Broker:
         return ",".join(re.sub(r":0\s*$", f":{ports.get(each, 0)}", each) for each in listeners)
 
     def _end(self, how: signal.Signals) -> None:
-        if self._process is not None:
+        if self._is_running:
+            assert self._process is not None
+            self._keep_hits()
             self._process.send_signal(how)
+            # A paused broker must go on, to stop in order.
+            self._process.send_signal(signal.SIGCONT)
             self._process.wait()
         self._forget()
 
     def _forget(self) -> None:
         if self._process is not None and self._process.stdout is not None:
             self._process.stdout.close()
-        self._process, self._is_ready = None, False
-        if self in running:
-            running.remove(self)
+        self._process, self._is_ready, self._is_paused = None, False, False
+        self._faults.clear()
 
 
 def _depth_of_package() -> int:
@@ -283,34 +366,10 @@ def _depth_of_package() -> int:
     return 1 + next((depth for depth, file in enumerate(files) if os.path.dirname(file) != os.path.dirname(__file__)), 0)
 
 
-def _environment() -> dict[str, str]:
-    """This process's variables without those that a broker takes for settings."""
-    return {name: value for name, value in os.environ.items() if not re.match("KAFKA_|STROM_|CLUSTER_ID$", name)}
-
-
-def _first_line(process: subprocess.Popen[bytes]) -> str:
-    """The first line of the output, or what there is of it when the process ends or takes too long."""
-    assert process.stdout is not None
-    line, deadline = b"", time.monotonic() + PATIENCE
-    with selectors.DefaultSelector() as selector:
-        selector.register(process.stdout, selectors.EVENT_READ)
-        while not line.endswith(b"\n") and selector.select(deadline - time.monotonic()):
-            piece = os.read(process.stdout.fileno(), 4096)
-            if not piece:
-                break
-            line += piece
-    return line.decode(errors="replace")
-
-
-def last_lines(log: str) -> str:
-    """The end of a log: what a person would read."""
-    return "\n".join(log.splitlines()[-100:])
-
-
 @atexit.register
 def _kill_all() -> None:
-    for broker in list(running):
-        broker.kill()
+    for broker in started:
+        broker._end(signal.SIGKILL)
 
 
-os.register_at_fork(after_in_child=running.clear)
+os.register_at_fork(after_in_child=started.clear)

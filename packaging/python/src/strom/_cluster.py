@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 from types import TracebackType
-from typing import Any, Iterator, List, Mapping, Optional, Type
+from typing import Any, Iterator, List, Mapping, Optional, Sequence, Type
 
 from strom._broker import Broker
 from strom._contents import Setting, Topics
+from strom._events import Events
 
 
-class Cluster:
+class Cluster(Events):
     """Brokers with the same settings that share their topics. Of three or more, any one can fail.
 
     It starts and ends like a `Broker`. `cluster[0]` is the first broker: `cluster[0].kill()`.
@@ -19,7 +20,7 @@ class Cluster:
         if brokers < 1:
             raise ValueError("a cluster needs at least one broker")
         first = Broker(join=None, topics=topics, users=users, **settings)
-        self.brokers: List[Broker] = [first, *(Broker(join=first, topics=(), users=users, **settings) for _ in range(brokers - 1))]
+        self.brokers: List[Broker] = [first, *(Broker(join=first, topics=topics, users=users, **settings) for _ in range(brokers - 1))]
         for broker in self.brokers:
             broker._creates_contents = False
         self._has_contents = False
@@ -27,17 +28,13 @@ class Cluster:
     @property
     def bootstrap(self) -> str:
         """The addresses of all brokers, with commas between them."""
-        if not any(broker._port for broker in self.brokers):
-            self.start()
-        return ",".join(broker.bootstrap for broker in self.brokers)
+        return ",".join(broker.bootstrap for broker in self._targets())
 
     def start(self) -> Cluster:
         """Starts the brokers that do not run, and waits until clients can use all of them."""
         for broker in self.brokers:
             broker.start()
-        if not self._has_contents:
-            self.brokers[0]._create_contents()
-            self._has_contents = True
+        self._targets()
         return self
 
     def stop(self) -> None:
@@ -68,9 +65,18 @@ class Cluster:
         """`strom.sql` at a broker that runs."""
         return self._running.sql(query, **options)
 
+    def _targets(self) -> Sequence[Broker]:
+        """The brokers. The first use starts those that have never run, and creates the topics and users."""
+        if not self._has_contents:
+            for broker in self.brokers:
+                broker._use()
+            next((broker for broker in self.brokers if broker._answers), self.brokers[0])._create_contents()
+            self._has_contents = True
+        return self.brokers
+
     @property
     def _running(self) -> Broker:
-        return next((broker for broker in self.brokers if broker.pid), self.brokers[0])
+        return next((broker for broker in self._targets() if broker._answers), self.brokers[0])
 
     def __getitem__(self, index: int) -> Broker:
         return self.brokers[index]

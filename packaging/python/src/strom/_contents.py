@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import secrets
-import subprocess
-from typing import Callable, Dict, List, Mapping, Sequence, Union
+from typing import Dict, List, Mapping, Sequence, Union
+
+from strom._commands import Commands
 
 Setting = Union[str, int, float, bool, Sequence[str]]
 #: Names, or for each name its number of partitions or its settings.
@@ -50,18 +51,15 @@ class Contents:
             **({"super.users": super_users} if settings.get("authorizer.class.name") else {}),
         }
 
-    def create(self, binary: str, bootstrap: str, environment: Dict[str, str], failure: Callable[[str], Exception]) -> None:
-        login = ["security.protocol=SASL_PLAINTEXT", "sasl.mechanism=SCRAM-SHA-512", f"sasl.jaas.config={_LOGIN}"] if self._users else []
+    @property
+    def node_login(self) -> List[str]:
+        """The properties with which this package's commands log in."""
+        return ["security.protocol=SASL_PLAINTEXT", "sasl.mechanism=SCRAM-SHA-512", f"sasl.jaas.config={_LOGIN}"] if self._users else []
 
-        def run(words: List[str], name: str, text: str = "") -> None:
-            command = [binary, *words, "-b", bootstrap, *(word for line in login for word in ("-X", line)), "--", name]
-            done = subprocess.run(command, input=text, env=environment, capture_output=True, text=True, check=False)
-            if done.returncode:
-                raise failure(done.stderr)
-
+    def create(self, commands: Commands) -> None:
         for name, password in self._users.items():
-            run(["user", "add", "--password-file", "-"], name, password)
+            commands.run(["user", "add", "--password-file", "-"], name, text=password)
         for name, wish in self._topics.items():
             settings = {key.replace("_", "."): as_text(value) for key, value in ({"partitions": wish} if isinstance(wish, int) else wish).items()}
             options = [f"--{key}={value}" if key in ("partitions", "replicas") else f"--config={key}={value}" for key, value in settings.items()]
-            run(["topic", "create", *options], name)
+            commands.run(["topic", "create", *options], name)

@@ -2,11 +2,16 @@
 
 from __future__ import annotations
 
-from typing import List, Mapping, Optional, Union, overload
+from contextlib import contextmanager
+from typing import Iterator, List, Mapping, Optional, Union, overload
 
 from strom._broker import Broker
 from strom._cluster import Cluster
+from strom._commands import BrokerError
 from strom._contents import Setting, Topics
+
+
+ADVICE: str = "A call of the fixture starts another broker. Keep its result, as in `broker = strom(topics=...)`, and use that in the place of `strom`."
 
 
 class Fixture(Broker):
@@ -15,6 +20,8 @@ class Fixture(Broker):
     def __init__(self) -> None:
         super().__init__()
         self._others: List[Union[Broker, Cluster]] = []
+        # For each call that asks for more than the fixture's own broker is, the brokers that it has started.
+        self._configured: List[List[Broker]] = []
 
     @overload
     def __call__(self, *, brokers: int, topics: Topics = (), users: Optional[Mapping[str, str]] = None, **settings: Setting) -> Cluster: ...  # type: ignore[overload-overlap]
@@ -29,9 +36,39 @@ class Fixture(Broker):
             raise TypeError("brokers= makes a new cluster, and cannot be used with join=")
         other = Broker(join=join, topics=topics, users=users, **settings) if brokers is None else Cluster(brokers, topics=topics, users=users, **settings)
         self._others.append(other)
-        return other.start()
+        other.start()
+        if join is None and (brokers is not None or topics or users or settings):
+            self._configured.append(other.brokers if isinstance(other, Cluster) else [other])
+            for broker in self._configured[-1]:
+                broker._is_used = False
+        return other
+
+    def stop(self) -> None:
+        self._refuse_if_mistaken("stop")
+        super().stop()
+
+    def kill(self) -> None:
+        self._refuse_if_mistaken("kill")
+        super().kill()
+
+    @contextmanager
+    def paused(self) -> Iterator[None]:
+        self._refuse_if_mistaken("paused")
+        with super().paused():
+            yield
 
     def delete(self) -> None:
         for other in self._others:
             other.delete()
         super().delete()
+
+    def _refuse_if_mistaken(self, method: str) -> None:
+        if self._configured and not self._port:
+            raise BrokerError(f"strom.{method}() is for the fixture's own broker, which this test has not started. {ADVICE}")
+
+    def _finish(self) -> None:
+        """Deletes all brokers, and fails a test that has configured one broker and run against the fixture's own."""
+        is_mistaken: bool = bool(self._port) and not all(any(broker._is_used for broker in brokers) for brokers in self._configured)
+        self.delete()
+        if is_mistaken:
+            raise BrokerError(f"The test has used the fixture's own broker, which has no settings, topics or users, and never the one from strom(...). {ADVICE}")

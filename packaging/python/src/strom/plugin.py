@@ -6,7 +6,7 @@ from typing import Any, Generator
 
 import pytest
 
-from strom._broker import last_lines, running
+from strom._broker import deleted, started
 from strom._fixture import Fixture
 
 
@@ -15,12 +15,15 @@ def strom() -> Generator[Fixture, None, None]:
     """A Kafka broker for this test, which starts when the test uses it: strom.bootstrap is its address."""
     broker = Fixture()
     yield broker
-    broker.delete()
+    broker._finish()
+
+
+def pytest_runtest_logstart() -> None:
+    deleted.clear()
 
 
 @pytest.hookimpl(hookwrapper=True)
 def pytest_runtest_makereport() -> Generator[None, Any, None]:
     report = (yield).get_result()
     if report.failed:
-        for broker in running:
-            report.sections.append((f"Log of the broker {broker.bootstrap}", last_lines(broker.log)))
+        report.sections += [*deleted, *(broker._report for broker in started)]
