@@ -184,7 +184,9 @@ extension Fetch {
                 !context.connection.isFromStrom
             else { return nil }
             // kafka-go knows no version after 10, and kafka-python up to 2.0.2 none after 4.
-            return context.version <= 10 ? .old : .current
+            // Neither names a leader epoch. Sarama does, and would need a fetch for each offset of their gap batch.
+            let epoch: Int32 = request.topics.first?.partitions.first?.currentLeaderEpoch ?? -1
+            return context.version <= 10 && epoch < 0 ? .old : .current
         }
 
         /// How long the fetch of another broker may wait.
