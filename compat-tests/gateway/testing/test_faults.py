@@ -72,8 +72,8 @@ def test_no_response_follows_a_lost_one(broker, c, topic):
     add(broker, "Produce lose-response --skip 1")
     with link(broker) as victim:
         # The hold keeps the broker from reading until all requests have been sent.
-        held = add(broker, "Metadata hold")
-        victim.send("Metadata", 1, {"Topics": []})
+        held = add(broker, "Metadata hold --client victim")
+        victim.send("Metadata", 1, {"Topics": []}, client="victim")
         numbers = [victim.send("Produce", 9, request(topic, value=value, acks=acks)) for value, acks in ((b"a", -1), (b"b", 1), (b"c", 1))]
         strom(broker, "fault", "wait", held)
         strom(broker, "fault", "clear", held)

@@ -78,9 +78,9 @@ def test_the_end_of_the_input_stops_the_broker_in_order_even_while_it_holds_a_re
         try:
             broker.port = int(READY.match(process.stdout.readline().strip())[2])
             print("this is discarded", file=process.stdin, flush=True)
-            held = add(broker, "Metadata hold")
+            held = add(broker, "Metadata hold --client victim")
             with link(broker) as c:
-                c.send("Metadata", 1, {"Topics": []})
+                c.send("Metadata", 1, {"Topics": []}, client="victim")
                 strom(broker, "fault", "wait", held)
                 process.stdin.close()
                 assert process.wait(60) == 0
