@@ -50,7 +50,8 @@ package struct SiftedBatches: Sendable {
                 case .empty: _ = header.writeEmpty(into: &output)
                 case .rewritten: break
                 }
-                let isLeftOut: Bool = gap.map { end <= max($0.offset, recordsEnd) } == true
+                let isLeftOut: Bool =
+                    gap?.leavesOut(header, recordsEnd: end, after: recordsEnd) == true
                 if isLeftOut { output.truncate(to: kept) }
                 hasChanged = hasChanged || isLeftOut || sifted != .whole
                 position += header.byteCount

@@ -15,8 +15,8 @@ import Syscalls
 ///   have asked for.
 /// - Sarama skips one offset for each batch whose records all precede its position.
 ///
-/// So the response has only batches with a record for the consumer, and ends with a control batch that covers the other
-/// offsets. That batch belongs to no producer, and is not stored.
+/// So the response lacks such batches, and ends with a control batch that covers the offsets behind its last record.
+/// That batch belongs to no producer, and is not stored.
 package struct GapBatch: Sendable {
     /// What a consumer does with the markers of transactions.
     package enum Consumer: Sendable {
@@ -26,13 +26,20 @@ package struct GapBatch: Sendable {
         case old
     }
 
-    let offset: Offset
+    private let offset: Offset
     private let consumer: Consumer
 
     /// For a consumer that fetches from `offset` on.
     package init(from offset: Offset, for consumer: Consumer) {
         self.offset = offset
         self.consumer = consumer
+    }
+
+    /// Whether the consumer does not get a batch; the response's records end at `recordsEnd` with it, and at `before` without.
+    ///
+    /// A batch that is stored without records harms only old consumers, so the others get it, as from Kafka (I-11).
+    func leavesOut(_ batch: RecordBatchHeader, recordsEnd: Offset, after before: Offset) -> Bool {
+        recordsEnd <= max(offset, before) && (batch.recordCount > 0 || consumer == .old)
     }
 
     /// Appends the batch behind the one with the header `last`, and returns false if the consumer does not need it.
