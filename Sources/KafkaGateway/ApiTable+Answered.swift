@@ -151,7 +151,7 @@ extension ApiTable {
         The two APIs for [clients' metrics](../how-to/opentelemetry.md) exist only if the broker has a collector.
         APIs with "–" are advertised only to brokers and controllers. Keys from 10000 on are Strom's own,
         and are advertised only to its nodes and commands. If the broker has an authorizer, a
-        request needs the [permissions](../how-to/security.md) in the last column, or those of them that apply to it.
+        request can need the [permissions](../how-to/security.md) in the last column. For example, a Produce needs one on a transactional id only if it has one.
 
         | Key | API | Accepted | Advertised | Permissions |
         | --: | --- | --- | --- | --- |

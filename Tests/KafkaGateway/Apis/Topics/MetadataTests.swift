@@ -120,7 +120,7 @@ import Testing
         ("", "127.0.0.1", "localhost"), ("", "127.0.1.1", "127.0.1.1"),
         ("", "10.0.0.7", "10.0.0.7"),
         ("127.0.0.1", "127.0.0.1", "127.0.0.1"), ("::1", "::1", "::1"),
-        ("127.0.0.2", "127.0.0.2", "127.0.0.2"), ("a-host", "127.0.1.1", "127.0.1.1"),
+        ("127.0.0.2", "127.0.0.2", "127.0.0.2"), ("a-host", "127.0.1.1", "a-host"),
     ])
     func `a client is told an address at which this listener takes connections`(
         listener: String, address: String, told: String
