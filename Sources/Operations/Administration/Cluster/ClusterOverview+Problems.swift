@@ -220,9 +220,7 @@ extension ClusterOverview {
         }
         let isLost: Bool =
             node.isVoter == false && alerts.contains { $0.lostVoters.contains(node.id) }
-        var steps: [String] = []
-        if node.isVoter == true { steps.append("strom cluster remove-voter \(node.id)\(options)") }
-        if node.isBroker { steps.append("strom cluster unregister \(node.id)\(options)") }
+        let steps: [String] = removal(of: node).map { "strom cluster \($0) \(node.id)\(options)" }
         return ClusterProblem(
             node: node.id, sentence: sentence,
             advice: isLost
@@ -237,6 +235,15 @@ extension ClusterOverview {
                         purpose: "if its disk is lost for good\(price)",
                         line: steps.joined(separator: " && "), isLastResort: true)
                 ])
+    }
+
+    /// The subcommands that remove a node which is down.
+    ///
+    /// Only `decommission` replaces its replicas, but it refuses a partition that no running broker has.
+    private func removal(of node: ClusterNode) -> [String] {
+        if node.partitions > 0, node.awaitingPartitions == 0 { return ["decommission"] }
+        return (node.isVoter == true ? ["remove-voter"] : [])
+            + (node.isBroker ? ["unregister"] : [])
     }
 
     /// One problem that names the first few partitions in a state; empty if there are none.

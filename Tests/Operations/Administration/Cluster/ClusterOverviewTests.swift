@@ -209,6 +209,13 @@ struct ClusterOverviewTests {
             ])
     }
 
+    @Test func `a dead node whose partitions others have is decommissioned`() {
+        let overview = overview(
+            voters: [Copy(node: 1), Copy(node: 2, ago: 3001), Copy(node: 3)],
+            partitions: [([2, 1, 3], [1, 3], 1)])
+        #expect(commands(overview) == ["strom cluster decommission 2 -b x"])
+    }
+
     @Test func `a node that lacks records for a while is behind`() {
         let overview = overview(
             voters: [
