@@ -20,7 +20,7 @@ COMPACTED = {"cleanup.policy": "compact", "delete.retention.ms": "1", "segment.m
 
 
 def keys(connection: Connection, topic: str) -> set[bytes]:
-    return {record.key for batch in batches_of(connection, topic) for record in batch.records}
+    return {record.key for batch in batches_of(connection, topic) if not batch.control for record in batch.records}
 
 
 def test_missed_compaction(three_voters) -> None:
@@ -63,7 +63,7 @@ def test_late_tombstone(three_voters) -> None:
         with connect(to=node.bootstrap) as reader:
             part = reader.fetch(name, offset, max_wait_ms=0)
         assert part["ErrorCode"] == 0 and part["batches"], part
-        return [(record.key, record.value) for batch in part["batches"] for record in batch.records]
+        return [(record.key, record.value) for batch in part["batches"] if not batch.control for record in batch.records]
 
     with connect(to=first.bootstrap) as connection:
 

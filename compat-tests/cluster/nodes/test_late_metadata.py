@@ -55,7 +55,7 @@ def catch_up(late):
 def offsets_in(node, topic):
     """The offsets of the records in the first segment."""
     with connect(to=node.bootstrap) as connection:
-        return [record.offset for batch in connection.fetch(topic)["batches"] for record in batch.records]
+        return [record.offset for batch in connection.fetch(topic)["batches"] if not batch.control for record in batch.records]
 
 
 def test_a_late_broker_skips_and_deletes_nothing():

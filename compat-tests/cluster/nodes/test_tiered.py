@@ -18,7 +18,7 @@ COMPACTED = {"cleanup.policy": "compact", "delete.retention.ms": "1", "min.clean
 
 def table(node: Node) -> dict[bytes, bytes]:
     with connect(to=node.bootstrap) as connection:
-        last = {record.key: record.value for batch in batches_of(connection, "t") for record in batch.records}
+        last = {record.key: record.value for batch in batches_of(connection, "t") if not batch.control for record in batch.records}
     return {key: value for key, value in last.items() if value is not None}
 
 

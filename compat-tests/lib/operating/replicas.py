@@ -55,7 +55,7 @@ class Replica(NamedTuple):
     def deletions(self, end: int) -> list[int]:
         """The offsets of tombstones and transaction markers."""
         return [record.offset for part in self.fetches(end) for batch in part["batches"] for record in records_of(batch.raw)
-                if batch.control or record.value is None]
+                if (batch.producer_id >= 0 if batch.control else record.value is None)]
 
 
 def visible(part: dict[str, Any]) -> Iterator[wire.Batch]:

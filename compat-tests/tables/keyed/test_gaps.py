@@ -9,6 +9,7 @@ import aiokafka
 import kafka
 import pytest
 from confluent_kafka import TopicPartition
+from conformance.lib.broker import connect
 from lib.cluster import until
 from lib.keyed import caught_up, write_as_java
 from lib.programs import passes
@@ -86,8 +87,22 @@ def test_a_consumer_gets_only_the_records_and_reaches_the_end(api, topics, read,
             assert read(api, place, start, level) == [each for each in offsets if each >= start], (place, start)
 
 
+@pytest.mark.parametrize("isolation", [0, 1])
+def test_a_response_has_the_form_that_the_clients_for_go_and_node_need(api, topics, isolation):
+    """kafka-go, at version 10, fails at empty batches and takes markers for records. Sarama miscounts earlier records."""
+    with connect(to=api.broker.bootstrap) as connection:
+        def given(topic, start, version):
+            part = connection.fetch(topic, start, isolation=isolation, version=version)
+            return [("marker" if batch.control else "data", [each.offset for each in batch.records]) for batch in part["batches"]]
+
+        assert given("firsts", 0, 10) == [("data", [0])]
+        for topic, start in ("firsts", 1), ("firsts", END - 1), ("moved", 0):
+            assert given(topic, start, 10) == [("marker", [start - 1])]
+            assert [each for each in given(topic, start, 11) if each[1]] == [("marker", [END - 1])]
+
+
 @pytest.mark.long
-def test_so_does_the_kafka_python_that_knows_no_transactions(tmp_path):
+def test_the_kafka_python_that_knows_no_transactions_reaches_the_end(tmp_path):
     passes(sys.executable, "-m", "pip", "install", "--quiet", "--target", tmp_path, "kafka-python==2.0.2")
     passes(sys.executable, "-m", "pytest", __file__, "-k", "with_kafka_python-read_uncommitted", PYTHONPATH=str(tmp_path))
 
