@@ -49,6 +49,9 @@ def test_both(strom):
 def test_never_fired(strom):
     with strom.fault("Produce", "lose-response", topic="orders"):
         pass
+
+def test_without_a_block(strom):
+    strom.fault("Produce", "hold")
 """
 
 
@@ -69,7 +72,7 @@ def sent(broker, settings=()):
 def test_the_manuals_example_passes_and_reports_tell_what_went_wrong(tmp_path):
     (example,) = re.findall(r"(?ms)^```python\n(.*?)^```", Path(ROOT, "docs/how-to/testing.md").read_text())
     output = run_tests(tmp_path, APPLICATION + example + REPORTED)
-    assert re.findall(r"(?m)^PASSED \S+::test_(\w+)", output) == ["an_order_is_placed_once", "both"], output
+    assert re.findall(r"(?m)^PASSED \S+::test_(\w+)", output) == ["an_order_is_placed_once", "both", "without_a_block"], output
     _, *pieces = re.split(r"(?m)^_+ (?:ERROR at (teardown) of )?test_(\w+) _+$", output)
     reports = {(phase or "call", name): text for phase, name, text in zip(pieces[::3], pieces[1::3], pieces[2::3], strict=True)}
     for name, logs in {"killed": 1, "deleted": 1, "without_a_broker": 0, "mistaken": 2}.items():
@@ -77,6 +80,7 @@ def test_the_manuals_example_passes_and_reports_tell_what_went_wrong(tmp_path):
     assert all("runs with --testing" in reports["call", name] for name in ("killed", "deleted"))
     assert "never the one from strom(...)" in reports["teardown", "mistaken"]
     assert re.search("The fault `Produce lose-response --topic=orders.*` never fired", reports["call", "never_fired"])
+    assert re.search("The fault `Produce hold` was never added", reports["teardown", "without_a_block"])
 
 
 def test_a_crash_of_the_broker_that_the_test_does_not_use_is_refused(strom):

@@ -3,13 +3,16 @@
 from __future__ import annotations
 
 from types import TracebackType
-from typing import TYPE_CHECKING, List, Optional, Sequence, Type
+from typing import TYPE_CHECKING, List, Optional, Sequence, Set, Type
 
 from strom._commands import BrokerError, Commands
 
 if TYPE_CHECKING:
     from strom._broker import Broker
     from strom._events import Events
+
+# The faults whose block has not begun. A test that leaves one has forgotten `with`.
+unused: Set[Fault] = set()
 
 
 class Fault:
@@ -24,6 +27,7 @@ class Fault:
         self._id: int = -1
         self._brokers: List[Broker] = []
         self._has_fired: bool = False
+        unused.add(self)
 
     def wait(self, timeout: float = 30) -> None:
         """Returns when the fault has fired. For "hold", the request has then taken effect, and its response is held."""
@@ -37,6 +41,7 @@ class Fault:
         self._has_fired = True
 
     def __enter__(self) -> Fault:
+        unused.discard(self)
         (added,) = self._target._reach().run(["fault", "add", *self._words[2:], *self._target._fault_options], *self._words[:2])
         self._id, self._has_fired, self._brokers = added["id"], False, self._target._answering
         for broker in self._brokers:

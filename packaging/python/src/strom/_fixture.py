@@ -9,6 +9,7 @@ from strom._broker import Broker
 from strom._cluster import Cluster
 from strom._commands import BrokerError
 from strom._contents import Setting, Topics
+from strom._faults import unused
 
 
 ADVICE: str = "A call of the fixture starts another broker. Keep its result, as in `broker = strom(topics=...)`, and use that in the place of `strom`."
@@ -19,6 +20,7 @@ class Fixture(Broker):
 
     def __init__(self) -> None:
         super().__init__()
+        unused.clear()
         self._others: List[Union[Broker, Cluster]] = []
         # For each call that asks for more than the fixture's own broker is, the brokers that it has started.
         self._configured: List[List[Broker]] = []
@@ -67,8 +69,10 @@ class Fixture(Broker):
             raise BrokerError(f"strom.{method}() is for the fixture's own broker, which this test has not started. {ADVICE}")
 
     def _finish(self) -> None:
-        """Deletes all brokers, and fails a test that has configured one broker and run against the fixture's own."""
+        """Deletes all brokers, and fails a test that has configured one broker and run against the fixture's own, or has left a fault unused."""
         is_mistaken: bool = bool(self._port) and not all(any(broker._is_used for broker in brokers) for brokers in self._configured)
         self.delete()
         if is_mistaken:
             raise BrokerError(f"The test has used the fixture's own broker, which has no settings, topics or users, and never the one from strom(...). {ADVICE}")
+        if unused:
+            raise AssertionError(f"The fault `{unused.pop()}` was never added. It lasts for a block: write `with strom.fault(...):`.")
