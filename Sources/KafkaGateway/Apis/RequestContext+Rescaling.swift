@@ -33,17 +33,41 @@ extension RequestContext {
         let first: Instant = connection.firstHeartbeat ?? loop.now
         connection.firstHeartbeat = first
         guard hasRecentSwitch, loop.now.milliseconds(since: first) >= Self.rebalanceMs,
-            let (partitions, time) = (try? groups(of: request.groupId))?
-                .classicAssignment(of: request.groupId, ledBy: request.memberId),
-            let switchMs = timeOfSwitch(missedBy: partitions)
+            let partition = try? groups(of: request.groupId),
+            let mustRebalance = missedSwitch(
+                of: request.groupId, ledBy: request.memberId, partition)
         else { return nil }
         var response: HeartbeatResponse = HeartbeatResponse()
-        if time.rawValue < switchMs + Self.assigningMs {
+        if mustRebalance {
             response.errorCode = ErrorCode.rebalanceInProgress.rawValue
+            partition.noteLeaderIsTold(in: request.groupId)
         }
         let last: Reply = reply(response)
         last.end = .rescaling
         return last
+    }
+
+    /// Gives the refusal of a transaction after a switch; a leader that is yet to hear of the rebalance hears that first.
+    ///
+    /// The application goes back to its committed offsets at the refusal. If the rebalance came a moment later, it would
+    /// fall among the records that the application is polling again, and those would come a third time.
+    func refusing(
+        _ request: TxnOffsetCommitRequest, in partition: OffsetsPartition, with refusal: Reply
+    ) -> Outcome {
+        guard missedSwitch(of: request.groupId, ledBy: request.memberId, partition) == true else {
+            return .reply(refusal)
+        }
+        return .wait(HeldRefusal(refusal, to: request.groupId, in: partition, now: loop.now))
+    }
+
+    /// Whether a classic group that has missed a switch must rebalance; nil if it has missed none, or another member leads it.
+    private func missedSwitch(of group: String, ledBy member: String, _ partition: OffsetsPartition)
+        -> Bool?
+    {
+        guard let (partitions, time) = partition.classicAssignment(of: group, ledBy: member) else {
+            return nil
+        }
+        return timeOfSwitch(missedBy: partitions).map { time.rawValue < $0 + Self.assigningMs }
     }
 
     /// Calls `abort`, and ends the connection without an answer if the transaction has missed a recent switch.
@@ -114,5 +138,31 @@ private struct LatestMetadata: Prerequisite {
 
     mutating func proceed(in loop: LoopContext) -> Bool? {
         answer.current ?? (loop.isDue(deadline) ? false : nil)
+    }
+}
+
+/// A refusal that waits until a heartbeat has told the group's leader to rebalance.
+private struct HeldRefusal: Waiting {
+    private(set) var deadline: Instant
+    let watched: [ObjectIdentifier] = []
+    private let end: Instant
+    private let reply: Reply
+    private let group: String
+    private let partition: OffsetsPartition
+
+    /// Two heartbeats take six seconds by default, and a transaction of Kafka Streams may take ten.
+    private static let maxMs: Int64 = 7000
+    private static let pollMs: Int64 = 100
+
+    init(_ reply: Reply, to group: String, in partition: OffsetsPartition, now: Instant) {
+        (self.reply, self.group, self.partition) = (reply, group, partition)
+        deadline = now.advanced(byMilliseconds: Self.pollMs)
+        end = now.advanced(byMilliseconds: Self.maxMs)
+    }
+
+    mutating func finish(in loop: LoopContext) -> Reply? {
+        guard !loop.isDue(end), partition.awaitsLeader(of: group) else { return reply }
+        deadline = loop.now.advanced(byMilliseconds: Self.pollMs)
+        return nil
     }
 }

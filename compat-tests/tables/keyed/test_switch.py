@@ -358,9 +358,7 @@ def test_an_exactly_once_application_processes_each_record_once(api, protocol):
         process(consumer, held)
         assert refusals == [("ILLEGAL_GENERATION", True)]
         consumer.seek(TopicPartition(topic, 0, 20))
-        process(consumer, fetch(consumer, sum(value == b"new" for _, _, _, value, _ in stored(api, topic))))
-    with consumer_of(api, topic, **settings) as consumer:
-        consumer.subscribe([topic])
-        process(consumer, fetch(consumer, 40 - len(stored(api, output))))
+        # It collects records over several polls, so a rebalance that came only now would give it some of them twice.
+        process(consumer, fetch(consumer, 20))
     assert len(refusals) == 1
     assert sorted(value for _, _, _, value, _ in stored(api, output)) == sorted(b"key %d%s" % (n, wave) for n in range(20) for wave in (b"old", b"new"))

@@ -28,6 +28,8 @@ struct SwitchRefusals: Sendable {
         /// Nil once its transaction is aborted.
         var producer: ProducerID?
         let time: Timestamp
+        /// Whether the leader of a classic group has been told to rebalance since.
+        var isLeaderTold: Bool = false
     }
 
     /// Far longer than the transaction that follows a refusal, which by default may last 15 minutes.
@@ -56,6 +58,26 @@ struct SwitchRefusals: Sendable {
                 refusals[key]?.producer = nil
             }
         }
+    }
+
+    fileprivate mutating func noteLeaderIsTold(in group: String) {
+        for key in refusals.keys where key.group == group { refusals[key]?.isLeaderTold = true }
+    }
+
+    fileprivate func awaitsLeader(of group: String) -> Bool {
+        refusals.contains { $0.group == group && $1.producer != nil && !$1.isLeaderTold }
+    }
+}
+
+extension OffsetsPartition {
+    /// Notes that the leader of a classic group has been told to rebalance for a switch.
+    package func noteLeaderIsTold(in group: String) {
+        state.withLock { $0.offsets.refusals.noteLeaderIsTold(in: group) }
+    }
+
+    /// Whether a transaction has been refused for a switch since the group's leader was last told.
+    package func awaitsLeader(of group: String) -> Bool {
+        state.withLock { $0.offsets.refusals.awaitsLeader(of: group) }
     }
 }
 

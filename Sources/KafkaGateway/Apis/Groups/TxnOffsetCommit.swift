@@ -169,13 +169,12 @@ extension TxnOffsetCommit {
                     in: partition.replica,
                     late: response(rows.map { _ in .coordinatorNotAvailable }), context)
             } catch {
-                if error == .rescaled {
-                    loop.warnings.warn(
-                        about: "rescaled \(request.groupId.prefix(255))", now: loop.now,
-                        "a transaction must be repeated, because a rescaling may have moved the records that it has read",
-                        ["group": request.groupId, "transactionalId": request.transactionalId])
-                }
-                return .reply(reply(code(of: error)))
+                guard error == .rescaled else { return .reply(reply(code(of: error))) }
+                loop.warnings.warn(
+                    about: "rescaled \(request.groupId.prefix(255))", now: loop.now,
+                    "a transaction must be repeated, because a rescaling may have moved the records that it has read",
+                    ["group": request.groupId, "transactionalId": request.transactionalId])
+                return context.refusing(request, in: partition, with: reply(code(of: error)))
             }
         }
 
