@@ -49,7 +49,7 @@ extension ApiKey {
     }
 
     /// Says which permission a request has lacked; nil for other errors.
-    func denial(_ code: ErrorCode) -> String? {
+    package func denial(_ code: ErrorCode) -> String? {
         guard let resource = code.deniedResource, let operation = operation(on: resource) else {
             return nil
         }

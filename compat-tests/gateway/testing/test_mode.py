@@ -45,6 +45,11 @@ def test_only_topics_with_short_limits_lose_records_soon(c):
     assert logs.shown(c, kept) == logs.shown(c, history) == "0:k1 1:k2 2:k3"
 
 
+def test_a_fault_needs_alter_on_the_cluster():
+    with for_tests("authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer") as broker:
+        assert "no ACL allows ALTER on the cluster" in strom(broker, "fault", "add", "Produce", "hold", code=1)
+
+
 def test_a_broker_without_the_flag_has_no_faults():
     with Broker() as broker, link(broker) as c:
         assert "started without --testing" in strom(broker, "fault", "add", "Produce", "lose-request", code=1)

@@ -74,7 +74,9 @@ struct TestingBrokers {
         {
             throw Failure(why, exitCode: ExitStatus.usage)
         }
-        try client.check(response.errorCode, "faults", response.errorMessage)
+        // The client does not know of a probe's requests, and would name the permission of its own last one.
+        let denial: String? = ApiKey.controlFaults.denial(ErrorCode(rawValue: response.errorCode))
+        try client.check(response.errorCode, "faults", denial ?? response.errorMessage)
         return response
     }
 }
