@@ -163,6 +163,9 @@ package enum SchemaGenerator: String, CaseIterable {
         guard let type = field["type"], case let choices = type.items ?? [type],
             !choices.contains("null") || self == .avro && field["default"] == nil
         else { return field }
+        if self == .avro, field["default"]?.isNull == false {
+            return field.setting("type", to: .array(choices + ["null"]))
+        }
         let wider: JSON = field.setting(
             "type", to: .array(["null"] + choices.filter { $0 != "null" }))
         return self == .avro ? wider.setting("default", to: .some(.null)) : wider

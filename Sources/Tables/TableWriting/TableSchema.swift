@@ -180,6 +180,7 @@ package struct TableSchema {
         if generator == .avro, position < fields.count {
             let old: JSON = declaration(at: position)
             for name in ["aliases", "doc"] { field = field.setting(name, to: old[name]) }
+            field = generator.keepingDefaults(of: old, in: field)
         }
         put(field, named: column.name, isRequired: column.isRequired, at: position)
     }

@@ -89,6 +89,23 @@ def test_no_schema_makes_a_reader_round_a_long_of_plain_json(api):
     assert "would round" in alter(api, "stamps", 409, add=[column("n", "double")])["message"]
 
 
+def test_a_member_with_a_huge_long_and_a_fraction_is_read_by_the_remedies_of_its_error(api):
+    def declare(n):
+        register(api, "uneven-value", {"type": "object", "properties": {"id": {"type": ["null", "integer"]}, "n": n}}, "JSON")
+        alter(api, "uneven")
+
+    create_table(api, "uneven", column("n", "long"), format="plain-json")
+    insert(api, "uneven", id=1, n=2**53 + 1)
+    declare({"type": ["null", "number"]})
+    insert(api, "uneven", id=2, n=2.5)
+    with pytest.raises(ApiError, match='bad_records="skip"') as refusal:
+        read(api, "uneven")
+    assert "JSON Schema {}" in str(refusal.value)
+    assert "--skip-bad-records" in strom(api.broker, "table", "read", "uneven", code=1)
+    declare({})
+    assert sorted(read(api, "uneven")["n"].to_pylist()) == ["2.5", str(2**53 + 1)]
+
+
 def test_a_table_that_names_no_version_keeps_its_alterations(api):
     """The tables of 0.5.0 are such."""
     create_table(api, "released", column("email", "string"))
@@ -249,6 +266,26 @@ def test_every_writer_gives_a_default_only_to_a_column_that_it_does_not_name(api
         package.write(f"http://{api.broker.admin}", name, [row])
     insert(api, name, 422, id=11, tier=None)
     assert sorted(rows(api, name, "id", "unit", "tier")[0]) == [(id, "kg" if id in (1, 4, 6, 8, 9) else None, "basic") for id in range(1, 11)]
+
+
+def test_a_column_keeps_its_default_when_it_is_altered(api):
+    def field(name, kind, default):
+        return {"name": name, "type": kind, "default": default}
+
+    cents = {"type": "bytes", "logicalType": "decimal", "precision": 4, "scale": 2}
+    box = {"type": "record", "name": "Box", "fields": [field("w", "int", 3)]}
+    create_table(api, "reshaped")
+    schema = json.loads(newest(api, "reshaped-value")["schema"])
+    added = [field("n", "int", 5), field("whole", ["long", "null"], 2), field("fee", cents, "\xff"), field("rate", cents, "\x00\xfa"),
+             field("tier", "string", "basic"), field("box", ["null", box], None)]
+    register(api, "reshaped-value", schema | {"fields": schema["fields"] + added})
+    insert(api, "reshaped", id=1, box={})
+    finer = [column(name, "decimal", precision=4, scale=3) for name in ("whole", "fee")]
+    alter(api, "reshaped", widen=[column("n", "double"), *finer, column("rate", "double"), column("box", "struct", fields=[column("w", "long")])])
+    alter(api, "reshaped", drop=["tier"])
+    alter(api, "reshaped", restore=["tier"])
+    insert(api, "reshaped", id=2, box={})
+    assert rows(api, "reshaped", "n", "whole", "fee", "rate", "tier", "box")[0] == [(5, 2, Decimal("-0.01"), 2.5, "basic", {"w": 3})] * 2
 
 
 def test_a_default_replaces_no_value_of_a_merged_row(api):

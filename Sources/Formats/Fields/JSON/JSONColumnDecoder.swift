@@ -69,7 +69,9 @@ struct JSONColumnDecoder: ~Escapable {
             let nearest: Double = try number.double(in: scanner.bytes, isLossy: &cells.isLossy)
             if steps[index].keepsLongs, number.isIntegerRounded(to: nearest), number.integer != nil
             {
-                throw .bad("a double would round this integer, so its column must be a long again")
+                throw .bad(
+                    "a double would round this integer, so its column must be a long again, or have the JSON Schema {} if it has fractions too"
+                )
             }
             cells.put(nearest, leaf, repetition)
         case .float where isNumber || first == "\"":

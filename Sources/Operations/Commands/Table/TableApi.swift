@@ -96,8 +96,9 @@ struct TableApi {
                 "\(connection.url) does not serve the HTTP API of Strom; it answers with status \(reply.status)",
                 advice: "Start the brokers with --http auto, or add api to strom.admin.services.")
         }
-        return Refusal(
-            status: reply.status, failure: Failure(message, advice: error?["advice"]?.string))
+        let advice: String? = error?["advice"]?.string?
+            .replacing("badRecords=skip", with: "--skip-bad-records")
+        return Refusal(status: reply.status, failure: Failure(message, advice: advice))
     }
 }
 

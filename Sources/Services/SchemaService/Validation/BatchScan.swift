@@ -185,7 +185,7 @@ struct BatchScan: ~Copyable {
         return sentence
             + " Write rows with `strom table load`, or use a serializer for the schema registry."
             + (part == .key
-                ? " Keys in plain JSON need a table that is created with strom.lake.key=latest, as the format plain-json implies."
+                ? " Keys in plain JSON need a table in the format plain-json; if it has that format, set strom.lake.key=latest."
                 : " Plain JSON needs a JSON Schema and strom.lake.value=latest.")
     }
 

@@ -51,6 +51,6 @@ def require(package: str, user: str) -> Any:
 def reason_in(body: bytes) -> str:
     try:
         error = json.loads(body)["error"]
-        return ". ".join(filter(None, (error["message"], error["advice"])))
+        return ". ".join(filter(None, (error["message"], error["advice"]))).replace("badRecords=skip", 'bad_records="skip"')
     except (ValueError, KeyError, TypeError):
         return body[:300].decode(errors="replace")
