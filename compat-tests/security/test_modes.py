@@ -43,5 +43,5 @@ def test_settings_with_passwords_that_everybody_can_read_get_a_warning() -> None
             for path in settings, jaas:
                 path.chmod(mode)
             with Node(["listeners=SASL_PLAINTEXT://127.0.0.1:0", f"strom.sasl.jaas.file={jaas}"], ["--config", str(settings)]) as broker:
-                assert broker.says("serving", 60)
+                assert broker.says("broker: serving", 60)
                 assert [path for path in (settings, jaas) if f"can read the passwords in {path}" in broker.last_words()] == expected

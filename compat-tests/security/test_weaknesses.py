@@ -133,7 +133,7 @@ def test_a_mirror_over_tls_keeps_every_acl():
         theirs, ours = pathlib.Path(source.home, "client.properties"), pathlib.Path(target.home, "client.properties")
         theirs.write_text(f"security.protocol=SASL_SSL\nssl.truststore.location={listener.authority}\n{user}")
         ours.write_text(f"security.protocol=SASL_PLAINTEXT\n{user}")
-        assert source.says("serving")
+        assert source.says("broker: serving")
         encrypted = source.last_words().split("kafka=")[-1].split()[0].strip('"').split(",")[1]
         options = ["--from", encrypted, "--from-config", theirs, "-b", target.bootstrap, "--command-config", ours]
         for words in (["--until-caught-up"], ["finish"]):

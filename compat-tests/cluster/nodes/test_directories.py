@@ -48,7 +48,7 @@ def start_in_vain(node: Node) -> None:
     """Starts a node, sees that it waits for other nodes, and kills it."""
     with launched(node):
         until(lambda: logs(node, WAITING), "the node waits")
-        assert not logs(node, "serving")
+        assert not logs(node, "broker: serving")
 
 
 def test_first_disk_replaced(cluster_of) -> None:
@@ -111,7 +111,7 @@ def test_first_disks_replaced() -> None:
                         running.enter_context(launched(node))
                     for node in nodes:
                         until(lambda node=node: logs(node, WAITING), "the node waits")
-                    assert not any(logs(node, "serving") for node in nodes)
+                    assert not any(logs(node, "broker: serving") for node in nodes)
 
 
 def test_first_directory_forgotten() -> None:

@@ -102,10 +102,11 @@ def test_interrupted_decommission(cluster_of):
         assert modes(second)[1] == "leaving" and strom(second, "topic", "reassign")
 
     def is_free(node):
-        for resource in "--topic large", f"--broker {node.node}":
+        # A broker lists its rates only if they are set.
+        for resource, count in ("--topic large", 2), (f"--broker {node.node}", 0):
             lines = run(node, f"config describe {resource}").stdout.splitlines()
             throttles = [line for line in lines if b".replication.throttled." in line.split()[0]]
-            assert len(throttles) == 2 and all(b" default " in line for line in throttles), throttles
+            assert len(throttles) == count and all(b" default " in line for line in throttles), throttles
         return not strom(node, "topic", "reassign")
 
     interrupt()

@@ -12,6 +12,7 @@ from confluent_kafka import Producer
 from confluent_kafka.admin import AdminClient, AlterConfigOpType, ConfigEntry, ConfigResource
 from lib.api import SERVED, Api
 from lib.cluster import until
+from lib.commands import run
 from lib.lookups import command, index_of, indexed, metric, put, table
 from lib.records import register, write
 from lib.strom import Broker
@@ -53,7 +54,7 @@ def test_get_waits_for_an_index_that_is_being_built(api):
         producer.produce("late", "v", f"{n}")
     assert producer.flush(120) == 0
     command(api, "config", "set", "--topic", "late", "strom.index=key")
-    assert command(api, "get", "late", "399999", "--timeout", "100s") == "v\n"
+    assert run(api.broker, "get", "late", "399999", "--timeout", "100s", code=0, seconds=120).stdout == "v\n"
     command(api, "topic", "delete", "late")
 
 
