@@ -30,7 +30,7 @@ package final class BrokerCore: Sendable {
     package let replicas: Replicas
     package let memory: MemoryLedger
     /// Rewrites the batches that consumers fetch, if they have moved keys or end without a record.
-    package let siftingQueue: WorkQueue
+    package let filteringQueue: WorkQueue
     let storage: NodeStorage
     package let services: [any Service]
     let coordinators: Coordinators
@@ -62,8 +62,8 @@ package final class BrokerCore: Sendable {
         self.publisher = publisher
         replicas = resources.replicas
         memory = resources.memory
-        siftingQueue = WorkQueue(
-            name: "strom-sift", .background(threads: 2), execution: resources.execution)
+        filteringQueue = WorkQueue(
+            name: "strom-filter", .background(threads: 2), execution: resources.execution)
         storage = resources.storage
         services = resources.services
         coordinators = resources.coordinators

@@ -87,7 +87,7 @@ extension LocalBroker {
     package func stop(threads: Int = 1) -> Bool {
         endBackgroundWork()
         for service in services.reversed() { service.stop() }
-        core.siftingQueue.stop(waitingMs: 1000)
+        core.filteringQueue.stop(waitingMs: 1000)
         core.fetchers.stop()
         syncs.stop()
         quorum.uploader?.stop()

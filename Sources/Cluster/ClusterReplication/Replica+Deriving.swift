@@ -152,7 +152,8 @@ extension Replica {
 
 extension Replica.State {
     /// Refuses a client's batch unless the ``writeAdmission`` takes it; after a retriable error, the client asks for metadata.
-    mutating func checkWriteAdmission(placedAmong count: Int?, now: Timestamp) throws(ReplicaError)
+    mutating func checkWriteAdmission(knownPartitionCount count: Int?, now: Timestamp)
+        throws(ReplicaError)
     {
         if case .placed(_, let copiedEnd) = writeAdmission { try skip(to: copiedEnd, now: now) }
         let isTaken: Bool =

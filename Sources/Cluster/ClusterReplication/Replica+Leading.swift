@@ -92,14 +92,14 @@ extension Replica {
 
     /// Appends a batch that may stay in memory, and requests no sync.
     ///
-    /// The caller must call ``writeAppends()`` before it acknowledges the batch. `placedAmong` is the number of partitions
+    /// The caller must call ``writeAppends()`` before it acknowledges the batch. `knownPartitionCount` is the number of partitions
     /// for which it has checked the keys, or 0 if it has not. With `end`, it throws
     /// ``ReplicaError/offsetNotAvailable`` unless the log ends there, with the batches that it holds.
     package func appendUnsynced(
         _ frame: inout MutableRawSpan, batchAt range: Range<Int>, header: RecordBatchHeader,
         requiredAcks: Int16, now: Timestamp, origin: AppendOrigin = .client,
         transaction: TransactionalAppend? = nil, unknown: UnknownProducers = .admit,
-        placedAmong: Int? = nil, at end: Offset? = nil
+        knownPartitionCount: Int? = nil, at end: Offset? = nil
     ) throws(ReplicaError) -> AppendedBatch {
         let (appended, loops) = try appending { state throws(ReplicaError) in
             if let end, end != state.log?.endOffset { throw .offsetNotAvailable }
@@ -107,7 +107,7 @@ extension Replica {
                 &frame, batchAt: range, header: header, requiredAcks: requiredAcks, now: now,
                 origin: origin, transaction: transaction,
                 policy: requiredAcks == -1 ? .deferredOrHeld : .held,
-                unknown: unknown, placedAmong: placedAmong)
+                unknown: unknown, knownPartitionCount: knownPartitionCount)
             return (appended, state.advance())
         }
         tell(loops)
@@ -120,14 +120,14 @@ extension Replica.State {
         _ frame: inout MutableRawSpan, batchAt range: Range<Int>, header: RecordBatchHeader,
         requiredAcks: Int16, now: Timestamp, origin: AppendOrigin,
         transaction: TransactionalAppend?, policy: WritePolicy = .immediate,
-        unknown: UnknownProducers = .admit, placedAmong: Int? = nil
+        unknown: UnknownProducers = .admit, knownPartitionCount: Int? = nil
     ) throws(ReplicaError) -> AppendedBatch {
         try checkLeading()
         try checkWritable(by: origin)
         if configuration.definition.isMirror { return try leadMirror(origin) }
         if origin == .client {
             try checkOpen(isTransactional: header.isTransactional)
-            try checkWriteAdmission(placedAmong: placedAmong, now: now)
+            try checkWriteAdmission(knownPartitionCount: knownPartitionCount, now: now)
         } else if case .derived = writeAdmission {
             return try leadMirror(origin)
         }

@@ -112,7 +112,9 @@ extension Replica {
     package func rescaledRecordCount(in range: Range<Offset>) -> Int64? {
         guard state.withLock({ $0.hasScaling }) else { return nil }
         var request: ReadRequest = ReadRequest()
-        (request.maxBytes, request.placedAmong, request.wholeFirstBatch) = (1 << 20, .max, false)
+        (request.maxBytes, request.knownPartitionCount, request.wholeFirstBatch) = (
+            1 << 20, .max, false
+        )
         var (next, count): (Offset, Int64) = (range.lowerBound, 0)
         while next < range.upperBound {
             let result: ReadResult = read(at: next, request)

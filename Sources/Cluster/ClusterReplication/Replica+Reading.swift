@@ -19,7 +19,7 @@ package struct ReadRequest: Sendable {
     /// Whether a follower may answer too (KIP-392).
     package var allowsFollower = false
     /// The number of partitions that a consumer reads; it gets no key that has moved to another of them.
-    package var placedAmong: Int32 = 1
+    package var knownPartitionCount: Int32 = 1
     /// Whether a reader of committed records goes on to the high watermark, and itself leaves out the open transactions.
     package var passesOpenTransactions: Bool = false
 
@@ -86,7 +86,7 @@ extension Replica {
                     readSnapshot.lockUses = self.state.uses.value
                     if state.hasScaling {
                         // A follower may learn of the switch late.
-                        if request.placedAmong > 1,
+                        if request.knownPartitionCount > 1,
                             state.configuration.definition.state.scaling?.attempt != nil
                         {
                             try state.checkLeading()
@@ -183,11 +183,11 @@ extension Replica {
         ) {
             guard let scaling = configuration.definition.state.scaling else { return }
             keyFilter = scaling.keyFilter(
-                forConsumerOf: partition, among: request.placedAmong, at: offset)
+                forConsumerOf: partition, among: request.knownPartitionCount, at: offset)
             guard let attempt = scaling.attempt else { return }
             awaitsSwitch =
                 attempt.phase == .closed && attempt.hidesMovedKeys
-                && attempt.children.upperBound <= request.placedAmong
+                && attempt.children.upperBound <= request.knownPartitionCount
                 && offset >= startOffset && offset < request.end(self)
         }
     }

@@ -79,7 +79,7 @@ final class FetchedPartitions {
         let replicaID: Int32
         let allowsFollower: Bool
         let rack: String
-        let placedAmong: Int32
+        let knownPartitionCount: Int32
         let passesOpenTransactions: Bool
 
         init(_ limits: FetchReading.Limits, in loop: LoopContext) {
@@ -89,7 +89,7 @@ final class FetchedPartitions {
             replicaID = limits.replicaID
             allowsFollower = limits.allowsFollower
             rack = limits.rack
-            placedAmong = limits.placedAmong
+            knownPartitionCount = limits.knownPartitionCount
             passesOpenTransactions = limits.passesOpenTransactions
         }
     }

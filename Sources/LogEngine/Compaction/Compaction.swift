@@ -5,17 +5,17 @@ import Syscalls
 
 /// One round of compaction of a log, which keeps the last value of each key at its original offset.
 ///
-/// The first pass finds the newest offset of each key in the dirty part (``BatchSieve``). The second rewrites all
+/// The first pass finds the newest offset of each key in the dirty part (``CompactionFilter``). The second rewrites all
 /// segments, oldest first, without the records that newer ones supersede. Neither needs the log's lock, which is taken
 /// only for the renames that swap a segment in.
 package struct Compaction {
     private let work: CompactionWork
-    private let sieve: BatchSieve
+    private let filter: CompactionFilter
     private let summary: HeaderSummary
     private let progress: (Int) -> Bool
 
     /// The round compacts the log up to here.
-    package var end: Offset { sieve.end }
+    package var end: Offset { filter.end }
 
     /// Finds the newest offset of each key.
     ///
@@ -30,15 +30,16 @@ package struct Compaction {
         self.work = work
         self.progress = progress
         let summary = try HeaderSummary(of: work, progress)
-        var sieve = BatchSieve(from: work.firstDirty, to: work.end, within: limits, random: &random)
-        for segment in work.segments where segment.endOffset > work.firstDirty && !sieve.isFull {
+        var filter = CompactionFilter(
+            from: work.firstDirty, to: work.end, within: limits, random: &random)
+        for segment in work.segments where segment.endOffset > work.firstDirty && !filter.isFull {
             try Self.forEachBatch(of: segment, progress) { batch, _ throws(LogError) in
-                if !summary.aborted.contains(batch.header) { try sieve.note(batch) }
-                return !sieve.isFull
+                if !summary.aborted.contains(batch.header) { try filter.note(batch) }
+                return !filter.isFull
             }
         }
         self.summary = summary
-        self.sieve = sieve
+        self.filter = filter
     }
 
     /// Shows the batches of a segment, and whether each is its last; each is checked.
@@ -172,13 +173,13 @@ extension Compaction {
     ) throws(LogError) {
         let header = batch.header
         let records = fate.judge(header, isAborted: summary.aborted.contains(header))
-        let sifted = try sieve.sift(
+        let filtered = try filter.apply(
             batch, records,
             stays: fate.beginsEpoch(header) || isLast || summary.lastOfProducers.isHeld(by: header),
             into: &rewritten)
-        if sifted != .whole, records.mayPurge(from: header) { purged.add(header) }
+        if filtered != .whole, records.mayPurge(from: header) { purged.add(header) }
         do throws(Errno) {
-            switch sifted {
+            switch filtered {
             case .whole:
                 try writer.append(batch.bytes, header)
             case .rewritten(let left):

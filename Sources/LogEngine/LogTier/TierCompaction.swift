@@ -66,8 +66,8 @@ package struct TierCompaction: Sendable {
             return manifest
         }
         let old = Array(manifest.segments.prefix { mayCompact($0.span) })
-        let sieve = try sieve(for: old.filter { isDirty($0.span) }, within: limits, throttle)
-        let sources = old.filter { $0.baseOffset < sieve.end }
+        let filter = try makeFilter(for: old.filter { isDirty($0.span) }, within: limits, throttle)
+        let sources = old.filter { $0.baseOffset < filter.end }
         let groups = SegmentGroups.groups(
             of: sources, bytes: min(configuration.segmentBytes, log.tier.cache.maxFileBytes)
         ) { ($0.baseOffset..<$0.endOffset, $0.byteCount) }
@@ -78,11 +78,13 @@ package struct TierCompaction: Sendable {
         var segments: [TieredSegment] = []
         for group in groups {
             let left = Array(group.drop(while: hasExpired))
-            if !left.isEmpty { segments.append(try rewrite(left, through: sieve, &fate, throttle)) }
+            if !left.isEmpty {
+                segments.append(try rewrite(left, through: filter, &fate, throttle))
+            }
         }
         let count: Int? = configuration.removalOfMovedKeys(in: partition, now: now)?.partitionCount
         return CompactedPart(
-            sources: sources, segments: segments, cleanedTo: sieve.end,
+            sources: sources, segments: segments, cleanedTo: filter.end,
             sweptCount: sweeps ? Int32(count ?? 0) : 0)
     }
 
@@ -155,28 +157,28 @@ package struct TierCompaction: Sendable {
 
     // MARK: The work
 
-    private func sieve(
+    private func makeFilter(
         for dirty: [TieredSegment], within limits: CompactionLimits, _ throttle: (Int) -> Bool
-    ) throws(TierFailure) -> BatchSieve {
+    ) throws(TierFailure) -> CompactionFilter {
         var random = SystemRandomNumberGenerator()
-        var sieve = BatchSieve(
+        var filter = CompactionFilter(
             from: max(pointer.cleanedTo, dirty.first?.baseOffset ?? .zero),
             to: dirty.last?.endOffset ?? pointer.cleanedTo,
             within: limits, random: &random)
-        for segment in dirty where !sieve.isFull && !hasExpired(segment) {
+        for segment in dirty where !filter.isFull && !hasExpired(segment) {
             try read(segment, throttle) { batch, isAborted, _ throws(LogError) in
-                if !isAborted { try sieve.note(batch) }
-                return !sieve.isFull
+                if !isAborted { try filter.note(batch) }
+                return !filter.isFull
             }
         }
-        return sieve
+        return filter
     }
 
     /// Stores what is left of some segments as one; a single segment that loses nothing stays.
     ///
     /// No aborted record is left, and the details tell of the producers, so no batch stays for their sake.
     private func rewrite(
-        _ group: [TieredSegment], through sieve: BatchSieve, _ fate: inout BatchRetention,
+        _ group: [TieredSegment], through filter: CompactionFilter, _ fate: inout BatchRetention,
         _ throttle: @escaping @Sendable (Int) -> Bool
     ) throws(TierFailure) -> TieredSegment {
         let last = group[group.count - 1]
@@ -186,15 +188,15 @@ package struct TierCompaction: Sendable {
         var details = SegmentDetails()
         for segment in group {
             details = try read(segment, throttle) { batch, isAborted, isLast throws(LogError) in
-                let sifted = try sieve.sift(
+                let filtered = try filter.apply(
                     batch, fate.judge(batch.header, isAborted: isAborted),
                     stays: isLast && segment.id == last.id, into: &rewritten)
-                switch sifted {
+                switch filtered {
                 case .whole: try output.append(batch.bytes, batch.header)
                 case .rewritten(let header): try output.append(rewritten.bytes, header)
                 case .empty: break
                 }
-                hasChanged = hasChanged || sifted != .whole
+                hasChanged = hasChanged || filtered != .whole
                 return true
             }
         }

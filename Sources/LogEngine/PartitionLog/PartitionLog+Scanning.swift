@@ -136,7 +136,7 @@ extension PartitionLog {
         }
         let finished = ClosedSegment(
             closing: segment, directory: directory, files: files,
-            indexInterval: configuration.indexIntervalBytes, abortedAreTrue: false)
+            indexInterval: configuration.indexIntervalBytes, abortedAreVerified: false)
         if hasOtherRows { finished.transactions.hold(segment.aborted.prefix { _ in true }) }
         closed.append(finished)
         unsyncedIndexes.append(finished)

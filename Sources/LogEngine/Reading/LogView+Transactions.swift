@@ -40,25 +40,25 @@ extension LogView {
         of segment: ClosedSegment
     ) throws(Errno) -> StoredIndex<AbortedTransaction> {
         let index = segment.transactions
-        if let rows = try index.load(of: segment), try areTrue(rows, of: index) { return rows }
+        if let rows = try index.load(of: segment), try verify(rows, of: index) { return rows }
         // As with the other indexes, the rebuilt rows stay in memory and the damaged file is not rewritten.
         let rows = try tell(segment)
         index.keep(rows)
         return StoredIndex(rows)
     }
 
-    private func areTrue(
+    private func verify(
         _ rows: StoredIndex<AbortedTransaction>, of index: TransactionIndex
     ) throws(Errno) -> Bool {
-        guard !index.areTrue else { return true }
+        guard !index.isVerified else { return true }
         let step = max(1, rows.count / Self.probes)
         var position = 0
-        let areTrue = try rows.forEach(notBefore: { _ in false }) { row in
+        let isVerified = try rows.forEach(notBefore: { _ in false }) { row in
             defer { position += 1 }
             return position % step != 0 || isTrue(row)
         }
-        if areTrue { index.noteTrue() }
-        return areTrue
+        if isVerified { index.markVerified() }
+        return isVerified
     }
 
     /// The offset from which the active segment's aborted transactions disagree with the batches; nil if they agree.

@@ -21,7 +21,7 @@ package final class ClosedSegment: Sendable {
     package init(
         baseOffset: Offset, endOffset: Offset, size: Int, file: SegmentFile, directory: String,
         files: OpenFiles, indexInterval: Int, mayHaveAborted: Bool = false,
-        aborted: GrowingList<AbortedTransaction>? = nil, abortedAreTrue: Bool = false
+        aborted: GrowingList<AbortedTransaction>? = nil, abortedAreVerified: Bool = false
     ) {
         self.baseOffset = baseOffset
         self.endOffset = endOffset
@@ -35,22 +35,24 @@ package final class ClosedSegment: Sendable {
         let transactionFile = SegmentFile(
             "\(directory)/\(SegmentName.name(of: baseOffset, .transactionIndex))", in: files)
         transactions =
-            aborted.map { TransactionIndex(transactionFile, of: $0, areTrue: abortedAreTrue) }
+            aborted.map {
+                TransactionIndex(transactionFile, of: $0, isVerified: abortedAreVerified)
+            }
             ?? TransactionIndex(transactionFile, mayHaveRows: mayHaveAborted)
         indexes = Lock(nil)
     }
 
     /// Closes an active segment whose index rows are all written to their files.
     ///
-    /// `abortedAreTrue` is false if its aborted transactions were loaded from disk and are not verified yet.
+    /// `abortedAreVerified` is false if its aborted transactions were loaded from disk and are not verified yet.
     convenience init(
         closing segment: ActiveSegment, directory: String, files: OpenFiles, indexInterval: Int,
-        abortedAreTrue: Bool = true
+        abortedAreVerified: Bool = true
     ) {
         self.init(
             baseOffset: segment.baseOffset, endOffset: segment.endOffset, size: segment.size,
             file: segment.file, directory: directory, files: files, indexInterval: indexInterval,
-            aborted: segment.aborted, abortedAreTrue: abortedAreTrue)
+            aborted: segment.aborted, abortedAreVerified: abortedAreVerified)
         let known = SegmentIndexes(of: segment, files: (offsetFile, timeFile))
         indexes.withLock { $0 = known }
     }

@@ -36,7 +36,7 @@ struct SegmentIndexes: Sendable {
             guard let offsets, let times, times.count > 0 || size == 0 else { return nil }
             self.offsets = offsets
             self.times = times
-            guard try areTrue(of: segment) else { return nil }
+            guard try verify(against: segment) else { return nil }
         } catch .noSuchFile {
             return nil
         }
@@ -45,7 +45,7 @@ struct SegmentIndexes: Sendable {
     /// Whether the last row of the time index has the largest timestamp of the segment.
     ///
     /// Retention relies on that row: if it were zeroed or missing, a recent segment could be deleted.
-    private func areTrue(of segment: ClosedSegment) throws(Errno) -> Bool {
+    private func verify(against segment: ClosedSegment) throws(Errno) -> Bool {
         let log = IndexedLog(
             file: try segment.file.opened(.read), size: segment.size,
             baseOffset: segment.baseOffset)

@@ -15,7 +15,7 @@ final class TransactionIndex: Sendable {
         /// Nil until they are read.
         var rows: StoredIndex<AbortedTransaction>?
         /// Whether the rows are known to match the batches.
-        var areTrue = false
+        var isVerified = false
         /// Whether `rows` are provisional and may differ from the file, until they are rebuilt from the batches.
         var hasOtherRows = false
     }
@@ -27,18 +27,18 @@ final class TransactionIndex: Sendable {
     }
 
     /// The index of a segment that is closed now, whose rows are all in the file.
-    init(_ file: SegmentFile, of rows: GrowingList<AbortedTransaction>, areTrue: Bool) {
+    init(_ file: SegmentFile, of rows: GrowingList<AbortedTransaction>, isVerified: Bool) {
         self.file = file
-        state = Lock(State(mayHaveRows: !rows.isEmpty, count: rows.count, areTrue: areTrue))
+        state = Lock(State(mayHaveRows: !rows.isEmpty, count: rows.count, isVerified: isVerified))
     }
 
     var mayHaveRows: Bool { state.withLock { $0.mayHaveRows } }
 
-    var areTrue: Bool { state.withLock { $0.areTrue } }
+    var isVerified: Bool { state.withLock { $0.isVerified } }
 
     /// Records that the rows were verified against the batches.
-    func noteTrue() {
-        state.withLock { $0.areTrue = true }
+    func markVerified() {
+        state.withLock { $0.isVerified = true }
     }
 
     /// The rows, read and checked at the first call; nil where they are bad.
@@ -73,13 +73,13 @@ final class TransactionIndex: Sendable {
     /// Keeps trusted rows in memory, because the file is damaged or its path is about to be reused.
     func keep(_ rows: [AbortedTransaction]) {
         state.withLock {
-            $0 = State(mayHaveRows: !rows.isEmpty, rows: StoredIndex(rows), areTrue: true)
+            $0 = State(mayHaveRows: !rows.isEmpty, rows: StoredIndex(rows), isVerified: true)
         }
     }
 
     /// Records that the rebuilt rows were written to the file.
     func noteStored(count: Int) {
-        state.withLock { $0 = State(mayHaveRows: count > 0, count: count, areTrue: true) }
+        state.withLock { $0 = State(mayHaveRows: count > 0, count: count, isVerified: true) }
     }
 }
 

@@ -78,7 +78,7 @@ package struct RecordSource {
                         topic: leaders.name, partition: partition, from: offset,
                         maxWaitMs: attempt == 0 ? 0 : 250,
                         maxBytes: Int32(maxBytes), isolation: level, currentEpoch: epoch,
-                        placedAmong: leaders.partitions.count
+                        knownPartitionCount: leaders.partitions.count
                     ) { size in
                         do { try memory.need(size, for: .fetched) } catch { lack = error }
                         return lack == nil

@@ -28,18 +28,19 @@ extension KafkaClient {
     ///
     /// `admits` is asked whether there is memory for the answer: the first batch comes whole, however large. A leader in
     /// another epoch than `currentEpoch` refuses. A reader that has planned for so many partitions names that number in
-    /// `placedAmong`, and still gets the keys that a later rescaling has moved away. A reader of committed records
+    /// `knownPartitionCount`, and still gets the keys that a later rescaling has moved away. A reader of committed records
     /// that names the open transactions in `passing` gets the records behind them, and none of theirs.
     package func fetch(
         topic name: String, partition index: Int32, from offset: Offset, maxWaitMs: Int32,
         maxBytes: Int32 = 4 << 20, isolation: IsolationLevel = .readUncommitted,
-        currentEpoch: LeaderEpoch = .none, placedAmong: Int = 0, reusing spare: SpareFrame? = nil,
+        currentEpoch: LeaderEpoch = .none, knownPartitionCount: Int = 0,
+        reusing spare: SpareFrame? = nil,
         passing open: [(producer: ProducerID, first: Offset)] = [], admits: ((Int) -> Bool)? = nil
     ) throws(ClientError) -> FetchedRecords {
         try withLeader(of: index, topic: name) { broker, topic throws(ClientError) in
             var request = FetchRequest(
                 topic, index, from: offset, maxWaitMs: maxWaitMs, maxBytes: maxBytes, isolation,
-                placedAmong)
+                knownPartitionCount)
             request.topics[0].partitions[0].currentLeaderEpoch = currentEpoch.rawValue
             request.passesOpenTransactions = !open.isEmpty
             let posted: PostedRequest<FetchRequest> = try broker.post(fetch: request)
@@ -53,13 +54,13 @@ extension KafkaClient {
     /// Sends such a fetch without waiting for its answer.
     package func postFetch(
         topic name: String, partition index: Int32, from offset: Offset, maxWaitMs: Int32,
-        maxBytes: Int32, isolation: IsolationLevel, placedAmong: Int = 0
+        maxBytes: Int32, isolation: IsolationLevel, knownPartitionCount: Int = 0
     ) throws(ClientError) -> PostedRequest<FetchRequest> {
         try withLeader(of: index, topic: name) { broker, topic throws(ClientError) in
             try broker.post(
                 fetch: FetchRequest(
                     topic, index, from: offset, maxWaitMs: maxWaitMs, maxBytes: maxBytes, isolation,
-                    placedAmong)
+                    knownPartitionCount)
             )
         }
     }
@@ -99,7 +100,7 @@ extension BrokerConnection {
 extension FetchRequest {
     fileprivate init(
         _ topic: MetadataResponse.Topics, _ index: Int32, from offset: Offset, maxWaitMs: Int32,
-        maxBytes: Int32, _ isolation: IsolationLevel, _ placedAmong: Int
+        maxBytes: Int32, _ isolation: IsolationLevel, _ knownPartitionCount: Int
     ) {
         var partition = Topics.Partitions()
         partition.partition = index
@@ -115,7 +116,7 @@ extension FetchRequest {
         self.maxBytes = maxBytes
         isolationLevel = isolation.rawValue
         topics = [wanted]
-        self.placedAmong = Int32(clamping: placedAmong)
+        self.knownPartitionCount = Int32(clamping: knownPartitionCount)
     }
 }
 

@@ -78,7 +78,8 @@ private final class CallerTableSource: TableSource {
     ) throws -> FetchedRecords {
         try call.client.fetch(
             topic: topic.name, partition: partition, from: offset, maxWaitMs: maxWaitMs,
-            maxBytes: Int32(maxBytes), isolation: .readCommitted, placedAmong: 1, reusing: spare,
+            maxBytes: Int32(maxBytes), isolation: .readCommitted, knownPartitionCount: 1,
+            reusing: spare,
             passing: passing?.transactions ?? [], admits: admits)
     }
 
@@ -89,7 +90,7 @@ private final class CallerTableSource: TableSource {
         guard call.beginPoll() else { return }
         let posted: PostedRequest<FetchRequest> = try call.client.postFetch(
             topic: topic.name, partition: partition, from: offset, maxWaitMs: maxWaitMs,
-            maxBytes: Int32(maxBytes), isolation: .readCommitted, placedAmong: 1)
+            maxBytes: Int32(maxBytes), isolation: .readCommitted, knownPartitionCount: 1)
         throw LongPoll(
             descriptor: posted.descriptor,
             deadline: Instant.now().advanced(byMilliseconds: Int64(maxWaitMs) + 1000)

@@ -134,7 +134,7 @@ extension Fetch {
         let limits: FetchReading.Limits
         private let minBytes: Int
         private var missing = MissingBytes()
-        private var sifting: FetchSifting?
+        private var filtering: FetchFilter?
 
         init(
             _ request: FetchRequest, _ step: FetchSessions.FetchStep,
@@ -156,13 +156,14 @@ extension Fetch {
                 Self.maxBytes, quota.map(context.loop.quotas.burst) ?? .max,
                 context.connection.maxRecordBytes)
             minBytes = min(Int(request.minBytes), maxBytes)
-            let placedAmong: Int32 = request.placedAmong > 0 ? request.placedAmong : .max
+            let knownPartitionCount: Int32 =
+                request.knownPartitionCount > 0 ? request.knownPartitionCount : .max
             limits = FetchReading.Limits(
                 maxBytes: maxBytes,
                 isolation: .init(rawValue: request.isolationLevel) ?? .readUncommitted,
                 replicaID: replicaID, allowsFollower: replicaID == -1 && context.version >= 11,
                 rack: request.rackId, access: replicaID < 0 ? Access(context) : nil,
-                placedAmong: replicaID < 0 ? placedAmong : 1,
+                knownPartitionCount: replicaID < 0 ? knownPartitionCount : 1,
                 passesOpenTransactions: request.passesOpenTransactions,
                 consumer: Self.consumer(sending: request, in: context))
             self.context = context
@@ -200,10 +201,10 @@ extension Fetch {
         }
 
         var deadline: Instant {
-            sifting?.deadline ?? (awaitsSync ? syncEnd : awaitsTier ? tierEnd : end)
+            filtering?.deadline ?? (awaitsSync ? syncEnd : awaitsTier ? tierEnd : end)
         }
 
-        var watched: [ObjectIdentifier] { sifting?.watched ?? partitions.watched }
+        var watched: [ObjectIdentifier] { filtering?.watched ?? partitions.watched }
 
         var account: MemoryAccount { .fetches }
 
@@ -219,7 +220,7 @@ extension Fetch {
         mutating func noteMove(of place: Int) { missing.noteMove(of: place) }
 
         mutating func finish(in loop: LoopContext) -> Reply? {
-            guard sifting == nil else { return answerSifted(in: loop) }
+            guard filtering == nil else { return answerFiltered(in: loop) }
             let isConsumer: Bool = limits.replicaID < 0
             if isConsumer, !loop.isDue(end), stillLacksBytes(in: loop) { return nil }
             while true {
@@ -275,16 +276,16 @@ extension Fetch {
             return false
         }
 
-        /// Answers with what was read, unless that must be sifted first.
+        /// Answers with what was read, unless that must be filtered first.
         private mutating func conclude(_ reading: FetchReading, in loop: LoopContext) -> Reply? {
-            guard reading.needsSifting else { return answer(reading, in: loop) }
-            sifting = FetchSifting(reading, in: loop)
-            return answerSifted(in: loop)
+            guard reading.needsFiltering else { return answer(reading, in: loop) }
+            filtering = FetchFilter(reading, in: loop)
+            return answerFiltered(in: loop)
         }
 
-        private mutating func answerSifted(in loop: LoopContext) -> Reply? {
-            guard let sifting, sifting.isDone(in: loop) else { return nil }
-            return answer(sifting.reading, in: loop)
+        private mutating func answerFiltered(in loop: LoopContext) -> Reply? {
+            guard let filtering, filtering.isDone(in: loop) else { return nil }
+            return answer(filtering.reading, in: loop)
         }
 
         private mutating func answer(_ reading: FetchReading, in loop: LoopContext) -> Reply {
@@ -343,7 +344,7 @@ extension Fetch {
                 next = position + 1
                 guard news?[position] ?? true else { continue }
                 answer.add(reading.parts[index], of: step.targets[position], limits)
-                if let bytes = sifting?.records[index] { answer.replaceLastRecords(with: bytes) }
+                if let bytes = filtering?.records[index] { answer.replaceLastRecords(with: bytes) }
             }
             addIdle(next..<step.targets.count)
         }

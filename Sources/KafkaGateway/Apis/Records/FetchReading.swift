@@ -27,8 +27,8 @@ struct FetchReading {
     private(set) var awaitsSync = false
     /// Whether records of a partition are being loaded from the object store.
     private(set) var awaitsTier = false
-    /// Whether a partition has batches that a ``FetchSifting`` must go through.
-    private(set) var needsSifting: Bool = false
+    /// Whether a partition has batches that a ``FetchFilter`` must go through.
+    private(set) var needsFiltering: Bool = false
     /// The bytes of partitions with which the follower is not in sync.
     private(set) var catchUpCount = 0
     /// How many more partitions may give records; each keeps a file open until the reply is sent.
@@ -48,7 +48,7 @@ struct FetchReading {
         /// Nil unless its batches may need one.
         var gap: GapBatch?
 
-        var needsSifting: Bool { byteCount > 0 && (gap != nil || result.keyFilter != nil) }
+        var needsFiltering: Bool { byteCount > 0 && (gap != nil || result.keyFilter != nil) }
 
         var byteCount: Int { result.slice?.count ?? 0 }
 
@@ -87,8 +87,8 @@ struct FetchReading {
         /// The follower syncs a whole response to disk before it fetches again. Much catch-up data would therefore
         /// delay the producers of the partitions in which the follower is in sync.
         var catchUpBytes = Int.max
-        /// See ``ClusterReplication/ReadRequest/placedAmong``.
-        var placedAmong: Int32 = 1
+        /// See ``ClusterReplication/ReadRequest/knownPartitionCount``.
+        var knownPartitionCount: Int32 = 1
         /// See ``ClusterReplication/ReadRequest/passesOpenTransactions``.
         var passesOpenTransactions: Bool = false
         /// Nil for brokers and Strom's own readers, which need no ``GapBatch``.
@@ -122,7 +122,7 @@ struct FetchReading {
             byteCount += part.byteCount
             if part.byteCount > 0 {
                 filesLeft -= 1
-                needsSifting = needsSifting || part.needsSifting
+                needsFiltering = needsFiltering || part.needsFiltering
             }
             isUrgent = isUrgent || part.needsAction || part.result.hasMore
             awaitsSync = awaitsSync || part.result.awaitsSync
@@ -181,7 +181,7 @@ struct FetchReading {
         request.wholeFirstBatch = byteCount == 0
         request.replicaID = limits.replicaID
         request.allowsFollower = limits.allowsFollower
-        request.placedAmong = limits.placedAmong
+        request.knownPartitionCount = limits.knownPartitionCount
         request.passesOpenTransactions = limits.passesOpenTransactions
         return request
     }
@@ -229,7 +229,7 @@ extension FetchReading {
         return zip(targets, parts).compactMap { target, part in
             var request: ReadRequest = request(for: target, limits)
             (request.maxBytes, request.wholeFirstBatch) = (min(room, 1 << 20), false)
-            guard part.result.hasMore, !part.needsSifting, let slice = part.result.slice,
+            guard part.result.hasMore, !part.needsFiltering, let slice = part.result.slice,
                 1...max(request.maxBytes / 2, 1) ~= slice.count,
                 let replica = part.replica, loop.image.topics[replica.topicID]?.isRelayable == true,
                 places?.find(slice, at: loop.now) == nil

@@ -65,7 +65,7 @@ package enum Produce: Api {
         for asked in request.topicData {
             pending.add(asked, frame: &frame)
         }
-        guard pending.deferred != nil || !pending.postponed.isEmpty else {
+        guard pending.awaitingSchemas != nil || !pending.awaitingDescriptors.isEmpty else {
             return pending.conclude()
         }
         return wait(toAppendRestOf: pending, frame: frame.bytes)
@@ -74,8 +74,8 @@ package enum Produce: Api {
     /// Appends the other batches once there are descriptors for them, and their schemas have been validated.
     private static func wait(toAppendRestOf pending: Pending, frame: RawSpan) -> Outcome {
         let kept: Int =
-            pending.keptByteCount + (pending.deferred?.byteCount ?? 0)
-            + (pending.postponed.isEmpty ? 0 : frame.byteCount)
+            pending.keptByteCount + (pending.awaitingSchemas?.byteCount ?? 0)
+            + (pending.awaitingDescriptors.isEmpty ? 0 : frame.byteCount)
         let rest: UnfinishedProduce = UnfinishedProduce(pending, frame: frame)
         let write = DelayedWrite(after: rest, keptByteCount: kept) { pending, _ in
             var pending = pending
@@ -117,7 +117,7 @@ package enum Produce: Api {
     }
 
     /// A batch that waits for a descriptor.
-    struct PostponedBatch {
+    struct BatchAwaitingDescriptor {
         let partition: ProduceRequest.TopicData.PartitionData
         let named: ProduceRequest.TopicData
         let position: BatchPosition
@@ -148,9 +148,9 @@ extension Produce {
         fileprivate(set) var context: RequestContext
         fileprivate let acks: Int16
         /// The batches that wait for the validator.
-        private(set) var deferred: DeferredBatches?
+        private(set) var awaitingSchemas: BatchesAwaitingSchemas?
         /// The last batches of the request, if they wait for descriptors.
-        private(set) var postponed: [PostponedBatch] = []
+        private(set) var awaitingDescriptors: [BatchAwaitingDescriptor] = []
         private let terms: Produce.Terms
         /// The partitions that were looked at.
         private var count = 0
@@ -267,13 +267,14 @@ extension Produce.Pending {
         var admission: Admission?
         for partition in asked.partitionData {
             var entry: Entry = Entry()
-            if postponed.isEmpty, context.loop.hasDescriptors {
+            if awaitingDescriptors.isEmpty, context.loop.hasDescriptors {
                 entry = add(
                     partition, of: asked, to: found, at: position, nextCheck, &admission,
                     frame: &frame
                 )
             } else {
-                postponed.append(.init(partition: partition, named: asked, position: position))
+                awaitingDescriptors.append(
+                    .init(partition: partition, named: asked, position: position))
             }
             response.responses[position.topic].partitionResponses.append(entry)
             position.number += 1
@@ -282,15 +283,15 @@ extension Produce.Pending {
         count = position.number
     }
 
-    /// The standing of a batch that the validator has not seen.
-    private var nextCheck: SchemaCheck { deferred == nil ? .unjudged : .behindOthers }
+    /// The validation state of a new batch.
+    private var nextCheck: SchemaCheck { awaitingSchemas == nil ? .unjudged : .behindOthers }
 
-    /// Appends postponed batches while there are descriptors; without `mayWait`, all of them.
+    /// Appends the batches that waited for descriptors, while there are some; without `mayWait`, all of them.
     ///
     /// - Returns: how many.
-    mutating func addPostponed(frame: inout MutableRawSpan, mayWait: Bool) -> Int {
+    mutating func addAwaitingDescriptors(frame: inout MutableRawSpan, mayWait: Bool) -> Int {
         var count: Int = 0
-        for batch in postponed {
+        for batch in awaitingDescriptors {
             guard context.loop.hasDescriptors || !mayWait else { break }
             let found = context.loop.find(RequestedTopic(batch.named, version: context.version))
             var admission: Admission?
@@ -301,29 +302,29 @@ extension Produce.Pending {
                 entry
             count += 1
         }
-        postponed.removeFirst(count)
+        awaitingDescriptors.removeFirst(count)
         return count
     }
 
-    /// The same for the batches that have passed the validator; the others are refused.
-    mutating func addDeferred(mayWait: Bool) -> Int {
+    /// Appends the batches that have passed the validator, and refuses the others.
+    mutating func addValidated(mayWait: Bool) -> Int {
         var count: Int = 0
-        while context.loop.hasDescriptors || !mayWait, let batch = deferred?.takeNext() {
+        while context.loop.hasDescriptors || !mayWait, let batch = awaitingSchemas?.takeNext() {
             // The validator may still read its copy, and the log writes into this one.
             let copy = batch.check.bytes
             var bytes = ByteBuffer(capacity: copy.count)
             unsafe bytes.append(copy.span.bytes)
             var frame = bytes.mutableBytes
-            let standing = SchemaCheck.judged(batch.refusal(in: context))
+            let check = SchemaCheck.judged(batch.refusal(in: context))
             var admission: Admission?
             let entry = add(
                 batch.partition, of: batch.named, to: .success(batch.topic), at: batch.position,
-                standing, &admission, frame: &frame)
+                check, &admission, frame: &frame)
             response.responses[batch.position.topic].partitionResponses[batch.position.partition] =
                 entry
             count += 1
         }
-        if deferred?.isTaken == true { deferred = nil }
+        if awaitingSchemas?.isTaken == true { awaitingSchemas = nil }
         return count
     }
 
@@ -369,10 +370,10 @@ extension Produce.Pending {
                 }
             } catch {
                 guard error.awaitsVerdict, case .success(let topic) = found else { throw error }
-                let batches = deferred ?? DeferredBatches(in: context.loop)
+                let batches = awaitingSchemas ?? BatchesAwaitingSchemas(in: context.loop)
                 batches.add(
                     asked, of: named, in: frame.bytes, to: replica, topic, at: position, context)
-                deferred = batches
+                awaitingSchemas = batches
             }
         } catch {
             // Every refusal passes here.

@@ -58,7 +58,7 @@ enum ProducedBatch {
             rules.keyFilter = PartitionKeyFilter(
                 partitioner, partition: replica.partition.partition.rawValue, of: count)
         }
-        let placedAmong: Int = rules.keyFilter?.partitionCount ?? 0
+        let knownPartitionCount: Int = rules.keyFilter?.partitionCount ?? 0
         var transactional: ProducerIdentity?
         if let scaling = admission.scaling,
             let header = RecordBatchHeader(frame.bytes, at: range.lowerBound)
@@ -95,10 +95,13 @@ enum ProducedBatch {
             }
             guard
                 context.connection.redirections[replica.topicID].map({
-                    $0.count != placedAmong || context.loop.now.milliseconds(since: $0.time) > 5000
+                    $0.count != knownPartitionCount
+                        || context.loop.now.milliseconds(since: $0.time) > 5000
                 }) ?? true
             else { throw refusal }
-            context.connection.redirections[replica.topicID] = (placedAmong, context.loop.now)
+            context.connection.redirections[replica.topicID] = (
+                knownPartitionCount, context.loop.now
+            )
             // The producer may still use the old number of partitions, and this error makes it ask for the new one.
             throw ProduceRefusal(.notLeaderOrFollower)
         }
@@ -123,12 +126,13 @@ enum ProducedBatch {
                     return try replica.appendUnsynced(
                         &bytes, batchAt: 0..<header.byteCount, header: header, requiredAcks: acks,
                         now: context.loop.wallTime, transaction: transaction,
-                        unknown: unknown, placedAmong: placedAmong, at: end)
+                        unknown: unknown, knownPartitionCount: knownPartitionCount, at: end)
                 }
                 return try replica.appendUnsynced(
                     &frame, batchAt: range.lowerBound..<range.lowerBound + header.byteCount,
                     header: header, requiredAcks: acks, now: context.loop.wallTime,
-                    transaction: transaction, unknown: unknown, placedAmong: placedAmong, at: end)
+                    transaction: transaction, unknown: unknown,
+                    knownPartitionCount: knownPartitionCount, at: end)
             } catch .offsetNotAvailable where end != nil {
                 // Another event loop has appended since the check.
                 continue

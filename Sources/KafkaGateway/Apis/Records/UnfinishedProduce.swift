@@ -10,7 +10,7 @@ final class UnfinishedProduce: Prerequisite {
     /// A copy of the request, if batches wait for descriptors.
     private var frame: ByteBuffer?
     /// The batches with the validator, while only their verdicts are waited for.
-    private var judging: DeferredBatches?
+    private var judging: BatchesAwaitingSchemas?
     private var retryTime: Instant
     /// When the remaining batches are appended in any case.
     private var end: Instant
@@ -25,8 +25,8 @@ final class UnfinishedProduce: Prerequisite {
         self.pending = pending
         retryTime = loop.now.advanced(byMilliseconds: Self.retryMs)
         end = loop.now.advanced(byMilliseconds: Self.maxStallMs)
-        guard !pending.postponed.isEmpty else {
-            judging = pending.deferred
+        guard !pending.awaitingDescriptors.isEmpty else {
+            judging = pending.awaitingSchemas
             return
         }
         var copy: ByteBuffer = ByteBuffer(capacity: frame.byteCount)
@@ -35,7 +35,10 @@ final class UnfinishedProduce: Prerequisite {
         loop.warnings.warn(
             about: "descriptors", now: loop.now,
             "records wait for free descriptors; raise the limit of open files (ulimit -n)",
-            ["limit": "\(loop.descriptors.count)", "partitions": "\(pending.postponed.count)"])
+            [
+                "limit": "\(loop.descriptors.count)",
+                "partitions": "\(pending.awaitingDescriptors.count)",
+            ])
     }
 
     var deadline: Instant { judging?.deadline ?? retryTime }
@@ -47,15 +50,15 @@ final class UnfinishedProduce: Prerequisite {
         var count: Int = 0
         if var buffer = frame.take() {
             var bytes: MutableRawSpan = buffer.mutableBytes
-            count = pending.addPostponed(frame: &bytes, mayWait: mayWait)
-            if !pending.postponed.isEmpty { frame = consume buffer }
+            count = pending.addAwaitingDescriptors(frame: &bytes, mayWait: mayWait)
+            if !pending.awaitingDescriptors.isEmpty { frame = consume buffer }
         }
-        if pending.postponed.isEmpty, let deferred = pending.deferred {
-            judging = deferred.isJudged(in: loop) ? nil : deferred
-            if judging == nil { count += pending.addDeferred(mayWait: mayWait) }
+        if pending.awaitingDescriptors.isEmpty, let awaitingSchemas = pending.awaitingSchemas {
+            judging = awaitingSchemas.isJudged(in: loop) ? nil : awaitingSchemas
+            if judging == nil { count += pending.addValidated(mayWait: mayWait) }
         }
         retryTime = loop.now.advanced(byMilliseconds: Self.retryMs)
         if count > 0 { end = loop.now.advanced(byMilliseconds: Self.maxStallMs) }
-        return pending.postponed.isEmpty && pending.deferred == nil ? pending : nil
+        return pending.awaitingDescriptors.isEmpty && pending.awaitingSchemas == nil ? pending : nil
     }
 }

@@ -245,7 +245,7 @@ struct ConsumeRun {
             return try client.fetch(
                 topic: partition.topic, partition: partition.index, from: offset,
                 maxWaitMs: waitMs, isolation: isolation,
-                placedAmong: plannedCounts[partition.topic] ?? 0)
+                knownPartitionCount: plannedCounts[partition.topic] ?? 0)
         } catch {
             guard case .refused(.offsetOutOfRange, _, _) = error else { throw error }
             let first = try OffsetSpecifier.beginning.offset(in: partition, isolation, by: client)

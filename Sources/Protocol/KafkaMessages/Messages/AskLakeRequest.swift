@@ -70,7 +70,7 @@ package struct AskLakeRequest: RequestMessage {
         package var epochEnds: String = ""
         package var firstEnd: Int64 = 0
         package var copiedEnd: Int64 = 0
-        package var placedAmong: Int32 = 0
+        package var knownPartitionCount: Int32 = 0
         package var takesOverRows: Bool = false
 
         package init() {}
@@ -87,7 +87,7 @@ package struct AskLakeRequest: RequestMessage {
                 case 0: epochEnds = reader.string(true)
                 case 1: firstEnd = reader.int64()
                 case 2: copiedEnd = reader.int64()
-                case 3: placedAmong = reader.int32()
+                case 3: knownPartitionCount = reader.int32()
                 case 4: takesOverRows = reader.bool()
                 default: break
                 }
@@ -116,9 +116,9 @@ package struct AskLakeRequest: RequestMessage {
                 writer.int64(copiedEnd)
                 writer.end(&tags)
             }
-            if placedAmong != 0 {
+            if knownPartitionCount != 0 {
                 writer.begin(3, &tags)
-                writer.int32(placedAmong)
+                writer.int32(knownPartitionCount)
                 writer.end(&tags)
             }
             if takesOverRows {

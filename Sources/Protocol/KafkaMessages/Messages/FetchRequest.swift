@@ -31,7 +31,7 @@ package struct FetchRequest: RequestMessage {
     /// In versions 12+.
     package var sender: Sender = Sender()
     /// In versions 12+.
-    package var placedAmong: Int32 = 0
+    package var knownPartitionCount: Int32 = 0
     /// In versions 12+.
     package var passesOpenTransactions: Bool = false
 
@@ -63,7 +63,7 @@ package struct FetchRequest: RequestMessage {
                 switch tag {
                 case 0: clusterId = reader.optionalString(true, nullable: true)
                 case 1 where version >= 15: replicaState = ReplicaState(fieldsFrom: &reader, version: version)
-                case 10000: placedAmong = reader.int32()
+                case 10000: knownPartitionCount = reader.int32()
                 case 10001: passesOpenTransactions = reader.bool()
                 case 10030: sender = Sender(fieldsFrom: &reader, version: version)
                 default: break
@@ -104,9 +104,9 @@ package struct FetchRequest: RequestMessage {
                 replicaState.encode(to: &writer, version: version)
                 writer.end(&tags)
             }
-            if placedAmong != 0 {
+            if knownPartitionCount != 0 {
                 writer.begin(10000, &tags)
-                writer.int32(placedAmong)
+                writer.int32(knownPartitionCount)
                 writer.end(&tags)
             }
             if passesOpenTransactions {

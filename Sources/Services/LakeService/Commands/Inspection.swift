@@ -150,7 +150,7 @@ final class Inspection {
             var asked = PartitionRequest(partition, of: topic, from: start, to: offsets.upperBound)
             if table.pointer.shape.isUpsert, table.history == nil {
                 // Its rows are where their keys are now.
-                asked.placedAmong = scaling == nil ? 0 : Int32(topic.partitions.count)
+                asked.knownPartitionCount = scaling == nil ? 0 : Int32(topic.partitions.count)
             } else {
                 scaling?.complete(&asked)
             }

@@ -22,7 +22,7 @@ struct TableScaling {
     /// Tells a leader which of its records the table takes.
     func complete(_ request: inout PartitionRequest) {
         guard topic.isRescaled else { return }
-        request.placedAmong = firstCount
+        request.knownPartitionCount = firstCount
         request.copiedEnd = skippedEnd(of: request.index).rawValue
     }
 

@@ -64,10 +64,13 @@ struct CommittedRecords {
         skippedEnd = Offset(rawValue: request.copiedEnd)
         copiedEnd = image?.copiedEnd(of: request.index) ?? .zero
         keyFilter = image?.scaling.flatMap { scaling in
-            let steps: Int = scaling.steps.count { $0.children.upperBound <= request.placedAmong }
+            let steps: Int = scaling.steps.count {
+                $0.children.upperBound <= request.knownPartitionCount
+            }
             return scaling.keyFilter(of: request.index, afterSteps: steps)
         }
-        guard max(request.index + 1, request.placedAmong) <= image?.partitions.count ?? .max else {
+        guard max(request.index + 1, request.knownPartitionCount) <= image?.partitions.count ?? .max
+        else {
             throw .transient("its leader has not seen its rescaling")
         }
         findings = PartitionReport(of: request)

@@ -282,7 +282,7 @@ package final class DerivedWorld: SeededWorld {
         var logs: [NewestRecords] = []
         try world.wait("a consumer cannot read the table", breaking: "RS4") {
             logs = leaders(of: Self.name).compactMap {
-                try? NewestRecords(of: $0, placedAmong: .max)
+                try? NewestRecords(of: $0, knownPartitionCount: .max)
             }
             return logs.count == rows.count
         }

@@ -32,10 +32,10 @@ struct NewestRecords {
 
     /// Throws if the disk fails, or records are still in the tier.
     ///
-    /// With `placedAmong`, it gets no moved keys that a consumer of so many partitions does not get.
-    init(of replica: Replica, placedAmong: Int32 = 1) throws {
+    /// With `knownPartitionCount`, it gets no moved keys that a consumer of so many partitions does not get.
+    init(of replica: Replica, knownPartitionCount: Int32 = 1) throws {
         var request = ReadRequest()
-        request.placedAmong = placedAmong
+        request.knownPartitionCount = knownPartitionCount
         request.isolation = .readCommitted
         request.allowsFollower = true
         var position = replica.status.startOffset
@@ -45,11 +45,12 @@ struct NewestRecords {
                 throw Breach("RP2", "a replica of \(replica.partition) says \(error)")
             }
             guard let slice = result.slice, slice.count > 0 else { return }
-            let sifted = try result.keyFilter.map {
-                try SiftedBatches(slice, keeping: $0, maxBytes: slice.count)
+            let filtered = try result.keyFilter.map {
+                try FilteredBatches(slice, keeping: $0, maxBytes: slice.count)
             }
             let bytes =
-                try sifted?.bytes ?? slice.file.bytes(in: slice.offset..<slice.offset + slice.count)
+                try filtered?.bytes
+                ?? slice.file.bytes(in: slice.offset..<slice.offset + slice.count)
             var view = CommittedView(result.aborted)
             var place = 0
             while place < bytes.count {

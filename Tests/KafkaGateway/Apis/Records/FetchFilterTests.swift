@@ -12,7 +12,7 @@ import Testing
 @testable import KafkaGateway
 
 /// The only partition of topic `t` has key "d", which belongs in the second of two, and is closed for the switch.
-@Suite struct FetchSiftingTests {
+@Suite struct FetchFilterTests {
     private let world: ApiWorld
 
     init() throws {
@@ -41,9 +41,11 @@ import Testing
         try change { $0.switchPartitions(of: $1, at: [1], now: now) }
     }
 
-    private func beginFetch(placedAmong count: Int32 = 0) throws -> ApiWorld.Held<FetchResponse> {
+    private func beginFetch(knownPartitionCount count: Int32 = 0) throws
+        -> ApiWorld.Held<FetchResponse>
+    {
         try world.begin(Fetch.self, version: 12) { request in
-            request.placedAmong = count
+            request.knownPartitionCount = count
             request.topics = [.init("t", [(0, 0)])]
         }
     }
@@ -68,12 +70,16 @@ import Testing
     func `a reader of the old number of partitions gets the key, before and after the switch`()
         throws
     {
-        #expect(byteCount(of: try beginFetch(placedAmong: 1)) ?? 0 > RecordBatchHeader.byteCount)
+        #expect(
+            byteCount(of: try beginFetch(knownPartitionCount: 1)) ?? 0 > RecordBatchHeader.byteCount
+        )
         try switchPartitions()
-        #expect(byteCount(of: try beginFetch(placedAmong: 1)) ?? 0 > RecordBatchHeader.byteCount)
+        #expect(
+            byteCount(of: try beginFetch(knownPartitionCount: 1)) ?? 0 > RecordBatchHeader.byteCount
+        )
     }
 
-    @Test func `a fetch whose sifting takes too long gets no records`() throws {
+    @Test func `a fetch whose filtering takes too long gets no records`() throws {
         try switchPartitions()
         let held = try beginFetch()
         world.pass(milliseconds: 10_000)

@@ -8,7 +8,7 @@ import Testing
 @testable import KafkaGateway
 @testable import GatewayFixtures
 
-@Suite struct DeferredBatchesTests {
+@Suite struct BatchesAwaitingSchemasTests {
     private typealias Part = ProduceResponse.Responses.PartitionResponses
 
     /// The number 1 by the schema with id 1, and the same by another.

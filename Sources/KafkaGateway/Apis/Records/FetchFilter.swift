@@ -10,8 +10,8 @@ import Telemetry
 ///
 /// That decompresses and rewrites batches, so it runs beside the event loop. The result is in memory, so one response has
 /// only ``maxBytes`` of such batches, and the consumer fetches the rest next.
-final class FetchSifting {
-    private typealias Results = [Int: Result<SiftedBatches, LogError>]
+final class FetchFilter {
+    private typealias Results = [Int: Result<FilteredBatches, LogError>]
 
     /// What was read; once ``isDone(in:)`` is true, it has only the batches that the response stands for.
     private(set) var reading: FetchReading
@@ -45,9 +45,9 @@ final class FetchSifting {
         guard let results = answer.current ?? (loop.isDue(end) ? [:] : nil) else { return false }
         for (place, _, _, _) in slices {
             switch results[place] {
-            case .success(let sifted):
-                reading.shorten(place, to: sifted.source)
-                records[place] = sifted.bytes
+            case .success(let filtered):
+                reading.shorten(place, to: filtered.source)
+                records[place] = filtered.bytes
             case .failure(let error):
                 reading.shorten(place, to: nil, error: ReplicaError.log(error).code)
             case nil: reading.shorten(place, to: nil)
@@ -58,7 +58,7 @@ final class FetchSifting {
 
     private var slices: [(place: Int, slice: FileSlice, PartitionKeyFilter?, GapBatch?)] {
         reading.parts.enumerated().compactMap { place, part in
-            guard part.needsSifting, let slice = part.result.slice else { return nil }
+            guard part.needsFiltering, let slice = part.result.slice else { return nil }
             return (place, slice, part.result.keyFilter, part.gap)
         }
     }
@@ -66,12 +66,12 @@ final class FetchSifting {
     private func begin(on broker: BrokerCore) {
         hasBegun = true
         // Nothing is done for a fetch that has ended meanwhile.
-        broker.siftingQueue.add { [weak answer, slices, ledger = broker.memory] in
+        broker.filteringQueue.add { [weak answer, slices, ledger = broker.memory] in
             var results: Results = [:]
             var room: Int = Self.maxBytes
             for (place, slice, keyFilter, gap) in slices where room > 0 && answer != nil {
                 let result = Result { [room] () throws(LogError) in
-                    try SiftedBatches(
+                    try FilteredBatches(
                         slice, keeping: keyFilter, gap: gap, maxBytes: room, ledger: ledger)
                 }
                 room -= min(slice.count, room)

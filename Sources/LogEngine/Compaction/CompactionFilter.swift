@@ -4,7 +4,7 @@ package import KafkaProtocol
 /// The two passes of compaction: finds the newest offset of each key, and then filters older records out of batches.
 ///
 /// It holds the table of keys, one batch, and that batch decompressed.
-package struct BatchSieve {
+package struct CompactionFilter {
     private var latest: LatestOffsets
     private let memory: CompactionMemory
     private let firstDirty: Offset
@@ -52,25 +52,25 @@ package struct BatchSieve {
     ///
     /// A batch that `stays` is left without records instead of being removed. So is one that ends a copy, because a
     /// replica that reads the log anew would otherwise know the copied producers again.
-    package func sift(
+    package func apply(
         _ batch: borrowing RecordBatch, _ records: BatchRetention.Records, stays: Bool,
         into rewritten: inout ByteBuffer
     ) throws(LogError) -> FilteredBatch {
         rewritten.removeAll()
-        let sifted = records.allGo ? .empty : try sift(batch, records, into: &rewritten)
-        guard sifted == .empty, stays || batch.header.attributes.endsCopy else { return sifted }
+        let filtered = records.allGo ? .empty : try apply(batch, records, into: &rewritten)
+        guard filtered == .empty, stays || batch.header.attributes.endsCopy else { return filtered }
         return batch.header.recordCount == 0
             ? .whole : .rewritten(batch.header.writeEmpty(into: &rewritten))
     }
 
-    private func sift(
+    private func apply(
         _ batch: borrowing RecordBatch, _ records: BatchRetention.Records,
         into rewritten: inout ByteBuffer
     ) throws(LogError) -> FilteredBatch {
         let header = batch.header
         defer { memory.endBatch() }
         do throws(RecordBatchError) {
-            return try batch.sift(
+            return try batch.filter(
                 horizon: records.horizon, taking: memory.expand, into: &rewritten
             ) { record in
                 let offset = header.baseOffset.advanced(by: record.offsetDelta)

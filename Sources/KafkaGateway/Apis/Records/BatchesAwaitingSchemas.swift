@@ -29,7 +29,7 @@ enum SchemaCheck {
 }
 
 /// The batches of a Produce that wait for the ``SchemaValidator``; the others of the request are appended already.
-final class DeferredBatches {
+final class BatchesAwaitingSchemas {
     struct Batch {
         /// The partition's entry of the request, whose record range now refers to the copy in `check`.
         let partition: ProduceRequest.TopicData.PartitionData
@@ -106,7 +106,7 @@ final class DeferredBatches {
     }
 }
 
-extension DeferredBatches.Batch {
+extension BatchesAwaitingSchemas.Batch {
     /// The error for the producer; nil if the batch has passed.
     ///
     /// The refusal is also logged, without the contents of the records.

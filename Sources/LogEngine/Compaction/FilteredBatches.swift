@@ -6,7 +6,7 @@ package import Telemetry
 /// The first batches of a slice, as a consumer gets them: without the moved keys of a rescaling, and with a ``GapBatch``.
 ///
 /// Offsets, transactions and their markers are as in the log. Without a gap batch, every batch stays, if need be without records.
-package struct SiftedBatches: Sendable {
+package struct FilteredBatches: Sendable {
     /// The batches in the log that it stands for.
     package let source: FileSlice
     /// Nil if the consumer gets them as they are.
@@ -35,17 +35,18 @@ package struct SiftedBatches: Sendable {
                 let header: RecordBatchHeader = batch.header
                 try batch.validate()
                 var end: Offset = header.recordCount == 0 ? recordsEnd : header.nextOffset
-                var sifted: FilteredBatch = .whole
+                var filtered: FilteredBatch = .whole
                 let kept: Int = output.count
                 if !header.isControl, header.recordCount > 0, keyFilter != nil || header.hasGaps {
                     end = recordsEnd
-                    sifted = try batch.sift(horizon: nil, taking: memory.expand, into: &output) {
+                    filtered = try batch.filter(horizon: nil, taking: memory.expand, into: &output)
+                    {
                         guard keyFilter?.has($0) != false else { return false }
                         end = header.baseOffset.advanced(by: $0.offsetDelta).advanced(by: 1)
                         return true
                     }
                 }
-                switch sifted {
+                switch filtered {
                 case .whole: output.append(batch.bytes)
                 case .empty: _ = header.writeEmpty(into: &output)
                 case .rewritten: break
@@ -53,7 +54,7 @@ package struct SiftedBatches: Sendable {
                 let isLeftOut: Bool =
                     gap?.leavesOut(header, recordsEnd: end, after: recordsEnd) == true
                 if isLeftOut { output.truncate(to: kept) }
-                hasChanged = hasChanged || isLeftOut || sifted != .whole
+                hasChanged = hasChanged || isLeftOut || filtered != .whole
                 position += header.byteCount
                 last = header
                 recordsEnd = end
@@ -79,7 +80,7 @@ package struct SiftedBatches: Sendable {
                 count = min(slice.count, max(count, first.byteCount))
                 return false
             }
-            // The last batch may be cut, which ends the sifting as a damaged one does.
+            // The last batch may be cut, which ends the filtering as a damaged one does.
             return try slice.file.bytes(in: slice.offset..<slice.offset + count)
         } catch {
             throw .disk(error)

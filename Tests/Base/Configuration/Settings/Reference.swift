@@ -1,7 +1,9 @@
+import Configuration
+
 /// Renders docs/reference/configuration.md from the tables of settings.
-package enum Reference {
+enum Reference {
     /// The whole document.
-    package static func render() -> String {
+    static func render() -> String {
         var text = opening
         text += "\n## Topics\n\n\(topicOpening)\n"
         text += table(TopicSettings.all, last: "broker's setting") { setting in
@@ -125,7 +127,7 @@ extension Setting {
 
 extension Setting.Kind {
     /// Kafka's word for the type.
-    package var word: String {
+    var word: String {
         switch self {
         case .unknown: "unknown"
         case .boolean: "boolean"

@@ -27,7 +27,7 @@ extension RecordBatch {
     ///   - keeps: whether a record is wanted.
     /// - Returns: what is left.
     /// - Throws: ``RecordBatchError`` where the records cannot be read.
-    package func sift(
+    package func filter(
         horizon: Int64?, expandingTo limit: Int = Decompression.maxExpandedBytes,
         taking memory: Decompression.Memory = { _ in },
         into output: inout ByteBuffer, keeps: (borrowing Record) -> Bool
@@ -35,29 +35,29 @@ extension RecordBatch {
         try withExpandedRecords(
             limit: limit, taking: { memory(2 * $0) }
         ) { records throws(RecordBatchError) in
-            var sieve = KeptRecords(of: header)
-            try sieve.run(over: records, keeps)
-            guard sieve.keptCount > 0 else { return .empty }
-            let newHorizon = sieve.holdsTombstone || header.isControl ? horizon : nil
-            guard newHorizon != nil || sieve.keptCount < header.recordCount else { return .whole }
-            return try write(sieve, horizon: newHorizon, into: &output)
+            var result = KeptRecords(of: header)
+            try result.run(over: records, keeps)
+            guard result.keptCount > 0 else { return .empty }
+            let newHorizon = result.holdsTombstone || header.isControl ? horizon : nil
+            guard newHorizon != nil || result.keptCount < header.recordCount else { return .whole }
+            return try write(result, horizon: newHorizon, into: &output)
         }
     }
 
     private func write(
-        _ sieve: borrowing KeptRecords, horizon: Int64?, into output: inout ByteBuffer
+        _ result: borrowing KeptRecords, horizon: Int64?, into output: inout ByteBuffer
     ) throws(RecordBatchError) -> FilteredBatch {
         var rewritten = header
-        rewritten.recordCount = sieve.keptCount
-        if !header.attributes.usesLogAppendTime { rewritten.maxTimestamp = sieve.maxTimestamp }
+        rewritten.recordCount = result.keptCount
+        if !header.attributes.usesLogAppendTime { rewritten.maxTimestamp = result.maxTimestamp }
         let compression = Compression(try validateCodec())
         if let horizon {
             rewritten.attributes.hasDeleteHorizon = true
             rewritten.baseTimestamp = horizon
-            let shifted = try sieve.shifted(by: header.baseTimestamp &- horizon)
+            let shifted = try result.shifted(by: header.baseTimestamp &- horizon)
             rewritten.write(shifted.bytes, with: compression, into: &output)
         } else {
-            rewritten.write(sieve.kept.bytes, with: compression, into: &output)
+            rewritten.write(result.kept.bytes, with: compression, into: &output)
         }
         return .rewritten(rewritten)
     }

@@ -5,7 +5,7 @@ import StorageSimulation
 import Syscalls
 import Testing
 
-@Suite struct SiftedBatchesTests {
+@Suite struct FilteredBatchesTests {
     /// Under murmur2, "a" and "b" stay in the first of two partitions, and "d" leaves it.
     private let keyFilter = PartitionKeyFilter(.murmur2, partition: 0, of: 2)
 
@@ -21,18 +21,18 @@ import Testing
         return unsafe all.withUnsafeBytes { unsafe Array($0) }
     }
 
-    private func sift(_ bytes: [UInt8], gap: GapBatch? = nil, maxBytes: Int = .max) throws
-        -> SiftedBatches
+    private func filter(_ bytes: [UInt8], gap: GapBatch? = nil, maxBytes: Int = .max) throws
+        -> FilteredBatches
     {
         let file = try SimulatedDisk(seed: 1).open("log", .create)
         try file.write(unsafe bytes.span.bytes, at: 0)
-        return try SiftedBatches(
+        return try FilteredBatches(
             FileSlice(file: file, offset: 0, count: bytes.count), keeping: keyFilter, gap: gap,
             maxBytes: maxBytes)
     }
 
     @Test func `every batch keeps its offsets, even without a record`() throws {
-        let bytes = try #require(try sift(bytes([["a", "d", "b"], ["d"], ["a"]])).bytes)
+        let bytes = try #require(try filter(bytes([["a", "d", "b"], ["d"], ["a"]])).bytes)
         var found: [String] = []
         var position = 0
         while position < bytes.count {
@@ -47,9 +47,9 @@ import Testing
     @Test func `batches without a moved key stay in their file, up to the limit`() throws {
         let first: Int = bytes([["a"]]).count
         for limit in [1, first + 5, first + 65] {
-            let sifted = try sift(bytes([["a"], ["b"]]), maxBytes: limit)
-            #expect(sifted.bytes == nil)
-            #expect(sifted.source.count == first)
+            let filtered = try filter(bytes([["a"], ["b"]]), maxBytes: limit)
+            #expect(filtered.bytes == nil)
+            #expect(filtered.source.count == first)
         }
     }
 
@@ -58,7 +58,7 @@ import Testing
         throws -> [String]
     {
         let gap = GapBatch(from: Offset(rawValue: offset), for: consumer)
-        var rest = try #require(try sift(bytes(batches), gap: gap).bytes)
+        var rest = try #require(try filter(bytes(batches), gap: gap).bytes)
         var found: [String] = []
         while let header = RecordBatchHeader(unsafe rest.span.bytes) {
             let content = header.isControl ? "marker" : "\(header.recordCount)"
@@ -92,9 +92,9 @@ import Testing
         var two: [UInt8] = bytes([["d"], ["a", "d"]])
         two[two.count - 2] ^= 1
         let first: Int = bytes([["d"]]).count
-        #expect(try sift(two).source.count == first)
+        #expect(try filter(two).source.count == first)
         #expect(throws: LogError.corruptBatch(at: Offset(rawValue: 10))) {
-            try sift(Array(two[first...]))
+            try filter(Array(two[first...]))
         }
     }
 }
