@@ -39,11 +39,9 @@ extension ApiTable {
             $0.isAnnounced(to: audience) && (isStrom || !$0.key.isOwn) && !hidden.contains($0.key)
         }.map {
             row in
-            var entry = ApiVersionsResponse.ApiKeys()
-            entry.apiKey = row.key.rawValue
-            entry.minVersion = row.announced.lowerBound
-            entry.maxVersion = limits[row.key] ?? row.announced.upperBound
-            return entry
+            ApiVersionsResponse.ApiKeys(
+                apiKey: row.key.rawValue, minVersion: row.announced.lowerBound,
+                maxVersion: limits[row.key] ?? row.announced.upperBound)
         }
     }
 }

@@ -160,9 +160,9 @@ extension ApiTable {
 
     /// The response to an ApiVersions request of an unknown version: all APIs, encoded in the oldest version (C-4).
     private func refusal(in context: RequestContext) -> Reply {
-        var response = ApiVersionsResponse()
-        response.errorCode = ErrorCode.unsupportedVersion.rawValue
-        response.apiKeys = announced(to: context.connection, in: context.loop)
+        let response: ApiVersionsResponse = .init(
+            errorCode: ErrorCode.unsupportedVersion.rawValue,
+            apiKeys: announced(to: context.connection, in: context.loop))
         return context.replyHeader.reply(response, version: 0)
     }
 

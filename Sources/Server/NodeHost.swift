@@ -64,8 +64,7 @@ package struct PosixHost: NodeHost {
 
     package func obstacle(at address: QuorumConfiguration.Address, _ access: NodeAccess) -> String {
         do throws(ClientError) {
-            var request = DescribeClusterRequest()
-            request.endpointType = 2
+            let request: DescribeClusterRequest = .init(endpointType: 2)
             let answer = try QuorumDiscovery.connect(to: address, access).ask(request)
             return "\(address) answers with \(ErrorCode(rawValue: answer.errorCode))"
                 + (answer.errorMessage.map { ": \($0)" } ?? "")

@@ -139,6 +139,7 @@ extension SwiftWriter {
         }
         text.line()
         text.line("package init() {}")
+        if !places.isEmpty { memberwiseInitializer(places, &text) }
         text.line()
         text.block(
             "@inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16)"
@@ -165,6 +166,15 @@ extension SwiftWriter {
                     place.children, around: place.present, flexible,
                     isDefaultAsked: isDefaultAsked || isTagged, &text)
             }
+        }
+    }
+
+    /// The compiler's own memberwise initializer would be internal to the module.
+    private static func memberwiseInitializer(_ places: [FieldContext], _ text: inout SwiftText) {
+        let parameters: [String] = places.map { "\($0.property): \($0.type) = \($0.defaultValue)" }
+        text.line()
+        text.block("package init(\(parameters.joined(separator: ", ")))") { text in
+            for place in places { text.line("self.\(place.property) = \(place.property)") }
         }
     }
 }

@@ -40,8 +40,7 @@ extension Controller {
             let ids = Set(found.joined().map(\.id))
             guard ids.count <= draft.room else { return nil }
             for id in ids.sorted() {
-                var record = RemoveAccessControlEntryRecord()
-                record.id = id
+                let record: RemoveAccessControlEntryRecord = .init(id: id)
                 draft.add(.removeAccessControlEntry(record))
             }
             return found.map { $0.map(\.acl) }

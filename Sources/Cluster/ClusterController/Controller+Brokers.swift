@@ -149,8 +149,7 @@ extension Draft {
     /// follows would not count either.
     mutating func endOpenTransaction() {
         guard image.openTransaction != nil else { return }
-        var record = AbortTransactionRecord()
-        record.reason = "Controller failover"
+        let record: AbortTransactionRecord = .init(reason: "Controller failover")
         add(.abortTransaction(record))
     }
 
@@ -180,9 +179,8 @@ extension Draft {
     mutating func change(
         _ broker: BrokerImage, _ fill: (inout BrokerRegistrationChangeRecord) -> Void
     ) {
-        var record = BrokerRegistrationChangeRecord()
-        record.brokerId = broker.id
-        record.brokerEpoch = broker.epoch
+        var record: BrokerRegistrationChangeRecord = .init(
+            brokerId: broker.id, brokerEpoch: broker.epoch)
         fill(&record)
         add(.brokerRegistrationChange(record))
     }
@@ -205,9 +203,7 @@ extension Draft {
         }
         forgetMode(of: id)
         guard let broker else { return nil }
-        var record = UnregisterBrokerRecord()
-        record.brokerId = id
-        record.brokerEpoch = broker.epoch
+        let record: UnregisterBrokerRecord = .init(brokerId: id, brokerEpoch: broker.epoch)
         add(.unregisterBroker(record))
         return nil
     }

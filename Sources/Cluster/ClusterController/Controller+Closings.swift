@@ -44,8 +44,7 @@ extension Draft {
     }
 
     private mutating func remove(_ topic: TopicImage) {
-        var record = RemoveTopicRecord()
-        record.topicId = topic.id
+        let record: RemoveTopicRecord = .init(topicId: topic.id)
         add(.removeTopic(record))
         guard let input = image.input(of: topic.name) else { return }
         remove(input)

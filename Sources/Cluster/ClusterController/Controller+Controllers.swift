@@ -25,8 +25,7 @@ extension Controller {
             guard draft.image.metadataVersion >= SupportedFeature.metadataVersionWithUnregistration
             else { return .keepsControllers }
             guard draft.image.controllers[id] != nil else { return .controllerNotRegistered(id) }
-            var record: UnregisterControllerRecord = UnregisterControllerRecord()
-            record.controllerId = id
+            let record: UnregisterControllerRecord = .init(controllerId: id)
             draft.add(.unregisterController(record))
             return nil
         }

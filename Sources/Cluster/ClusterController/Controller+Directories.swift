@@ -82,14 +82,12 @@ extension Draft {
         let elections = elections()
         var response = AssignReplicasToDirsResponse()
         response.directories = request.directories.map { directory in
-            var answer = Answer()
-            answer.id = directory.id
+            var answer: Answer = .init(id: directory.id)
             answer.topics = directory.topics.map { topic in
-                var told = Answer.Topics()
-                told.topicId = topic.topicId
+                var told: Answer.Topics = .init(topicId: topic.topicId)
                 told.partitions = topic.partitions.map { partition in
-                    var result = Answer.Topics.Partitions()
-                    result.partitionIndex = partition.partitionIndex
+                    var result: Answer.Topics.Partitions = .init(
+                        partitionIndex: partition.partitionIndex)
                     result.errorCode =
                         assign(
                             partition.partitionIndex, of: topic.topicId, to: directory.id,

@@ -37,8 +37,7 @@ extension Draft {
         let elections = elections()
         var response = AlterPartitionResponse()
         response.topics = request.topics.map { topic in
-            var answer = AlterPartitionResponse.Topics()
-            answer.topicId = topic.topicId
+            var answer: AlterPartitionResponse.Topics = .init(topicId: topic.topicId)
             answer.partitions = topic.partitions.map { wanted in
                 guard let image = image.topics[topic.topicId] else {
                     return Answer(wanted.partitionIndex, .unknownTopicId)
@@ -110,9 +109,7 @@ extension Wanted {
     fileprivate var inSync: [NewIsrWithEpochs] {
         guard newIsrWithEpochs.isEmpty else { return newIsrWithEpochs }
         return newIsr.map { broker in
-            var member = NewIsrWithEpochs()
-            member.brokerId = broker
-            return member
+            NewIsrWithEpochs(brokerId: broker)
         }
     }
 

@@ -113,8 +113,7 @@ extension Draft {
     }
 
     private mutating func forget(_ id: Uuid) {
-        var record = RemoveLakeTableRecord()
-        record.tableId = id
+        let record: RemoveLakeTableRecord = .init(tableId: id)
         add(.removeLakeTable(record))
     }
 

@@ -108,10 +108,8 @@ extension Draft {
             replace(log.partition, with: partition, in: log.lastEpoch)
             return true
         }
-        var record = PartitionChangeRecord()
-        record.topicId = log.partition.topic
-        record.partitionId = log.partition.partition
-        record.leader = leader
+        let record: PartitionChangeRecord = .init(
+            partitionId: log.partition.partition, topicId: log.partition.topic, leader: leader)
         add(.partitionChange(record))
         return true
     }

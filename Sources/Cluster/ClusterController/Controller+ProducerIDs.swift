@@ -33,10 +33,9 @@ extension Draft {
     fileprivate mutating func takeProducerIDs(
         from first: Int64, for broker: Int32, epoch: Int64
     ) -> Int64 {
-        var record = ProducerIdsRecord()
-        record.brokerId = broker
-        record.brokerEpoch = epoch
-        record.nextProducerId = first + Controller.producerIDBlockSize
+        let record: ProducerIdsRecord = .init(
+            brokerId: broker, brokerEpoch: epoch,
+            nextProducerId: first + Controller.producerIDBlockSize)
         add(.producerIDs(record))
         return first
     }

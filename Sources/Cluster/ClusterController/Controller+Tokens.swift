@@ -74,8 +74,7 @@ extension Draft {
     fileprivate mutating func newTokenID() -> String { Uuid.random(using: &random).description }
 
     fileprivate mutating func remove(_ token: DelegationToken) {
-        var record = RemoveDelegationTokenRecord()
-        record.tokenId = token.id
+        let record: RemoveDelegationTokenRecord = .init(tokenId: token.id)
         add(.removeDelegationToken(record))
     }
 }

@@ -71,9 +71,8 @@ extension Draft {
         switch alteration.change {
         case .delete:
             guard image.kept[subject] != nil else { throw .unknownCredential }
-            var record = RemoveUserScramCredentialRecord()
-            record.name = alteration.user
-            record.mechanism = alteration.mechanism
+            let record: RemoveUserScramCredentialRecord = .init(
+                name: alteration.user, mechanism: alteration.mechanism)
             return .removeScramCredential(record)
         case .set(let saltedPassword, let salt, let iterations):
             let range = ScramCredential.iterationRange

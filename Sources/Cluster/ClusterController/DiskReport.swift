@@ -93,9 +93,8 @@ extension DiskReport {
         request.unindexedTopics = unindexedTopics.sorted()
         for key in failedReplicas.sorted() {
             if request.failedReplicas.last?.topicId != key.topic {
-                var topic = BrokerHeartbeatRequest.FailedReplicas()
-                topic.topicId = key.topic
-                request.failedReplicas.append(topic)
+                request.failedReplicas.append(
+                    BrokerHeartbeatRequest.FailedReplicas(topicId: key.topic))
             }
             request.failedReplicas[request.failedReplicas.count - 1].partitions.append(
                 key.partition)

@@ -89,8 +89,7 @@ extension Draft {
             }
         }
         guard changes.count < room else {
-            var record = ClearElrRecord()
-            record.topicName = resource.name
+            let record: ClearElrRecord = .init(topicName: resource.name)
             return add(.clearEligibleLeaders(record))
         }
         for change in changes { add(.partitionChange(change)) }

@@ -47,9 +47,7 @@ package enum LakeChange: Sendable, Equatable {
 
     /// The request with which a broker asks for it.
     package func request(of broker: Int32, epoch: Int64) -> AlterLakeTableRequest {
-        var request = AlterLakeTableRequest()
-        request.brokerId = broker
-        request.brokerEpoch = epoch
+        var request: AlterLakeTableRequest = .init(brokerId: broker, brokerEpoch: epoch)
         switch self {
         case .commit(let table, let topic, let pointer, let leaderEpoch):
             request.action = Action.commit.rawValue

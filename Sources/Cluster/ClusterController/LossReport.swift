@@ -24,11 +24,9 @@ package struct LossReport: Sendable, Equatable {
     package func write(to request: inout BrokerRegistrationRequest) {
         request.isRestored = isRestored
         request.doubtfulLogs = shortened.union(doubtful).sorted().map { key in
-            var log = BrokerRegistrationRequest.DoubtfulLogs()
-            log.topicId = key.topic
-            log.partitionIndex = key.partition
-            log.isShortened = shortened.contains(key)
-            return log
+            BrokerRegistrationRequest.DoubtfulLogs(
+                topicId: key.topic, partitionIndex: key.partition,
+                isShortened: shortened.contains(key))
         }
     }
 }

@@ -33,13 +33,11 @@ struct PeerLogin {
     /// The next request.
     func frame(correlationID: Int32, clientID: String) -> ByteBuffer {
         guard let token else {
-            var request = SaslHandshakeRequest()
-            request.mechanism = mechanism.rawValue
+            let request: SaslHandshakeRequest = .init(mechanism: mechanism.rawValue)
             return PeerFrame.request(
                 request, version: 1, correlationID: correlationID, clientID: clientID)
         }
-        var request = SaslAuthenticateRequest()
-        request.authBytes = token
+        let request: SaslAuthenticateRequest = .init(authBytes: token)
         return PeerFrame.request(
             request, version: tokenVersion, correlationID: correlationID, clientID: clientID)
     }

@@ -66,9 +66,6 @@ extension Peers {
 extension ApiVersionsRequest {
     /// The request of a node.
     package static var ofStrom: ApiVersionsRequest {
-        var request = ApiVersionsRequest()
-        request.clientSoftwareName = Peers.softwareName
-        request.clientSoftwareVersion = "unknown"
-        return request
+        ApiVersionsRequest(clientSoftwareName: Peers.softwareName, clientSoftwareVersion: "unknown")
     }
 }

@@ -88,8 +88,7 @@ package enum MetadataSnapshot {
         var batches = MetadataBatches(epoch: image.epoch, now: now)
         batches.add(.snapshotHeader, SnapshotHeaderRecord(now))
         if membership.canChange {
-            var version = KRaftVersionRecord()
-            version.kRaftVersion = membership.version
+            let version: KRaftVersionRecord = .init(kRaftVersion: membership.version)
             batches.add(.kRaftVersion, version)
             batches.add(.kRaftVoters, VotersRecord(membership.voters))
         }

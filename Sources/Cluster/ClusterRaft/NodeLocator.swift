@@ -94,11 +94,9 @@ package final class NodeLocator: Sendable {
                 + state.routes.hints.firstHand(at: now).map(\.address)
         }
         guard !addresses.isEmpty else { return }
-        var request = LocateNodesRequest()
-        request.clusterId = identity.clusterID
-        request.nodeId = identity.node.rawValue
-        request.host = own?.host ?? ""
-        request.port = own?.port ?? 0
+        let request: LocateNodesRequest = .init(
+            clusterId: identity.clusterID, nodeId: identity.node.rawValue, host: own?.host ?? "",
+            port: own?.port ?? 0)
         for address in Set(addresses).sorted(by: { $0.description < $1.description })
         where address != own {
             peers.send(
@@ -126,11 +124,7 @@ package final class NodeLocator: Sendable {
         if let own { known.append((identity.node.rawValue, own)) }
         response.nodeId = identity.node.rawValue
         response.nodes = known.map { id, address in
-            var node = LocateNodesResponse.Nodes()
-            node.nodeId = id
-            node.host = address.host
-            node.port = address.port
-            return node
+            LocateNodesResponse.Nodes(nodeId: id, host: address.host, port: address.port)
         }
         return response
     }

@@ -22,10 +22,8 @@ struct ShareStateRecord: Equatable {
 
     func append(to batch: inout RecordBatchBuilder, now: Timestamp) {
         // The keys of both types have the same fields.
-        var fields = ShareSnapshotKey()
-        fields.groupId = key.groupID
-        fields.topicId = key.topicID
-        fields.partition = key.partition
+        let fields: ShareSnapshotKey = .init(
+            groupId: key.groupID, topicId: key.topicID, partition: key.partition)
         var name = ByteWriter(capacity: 64)
         name.write(kind == .update ? ShareUpdateKey.recordType : ShareSnapshotKey.recordType)
         fields.encode(to: &name, version: 0)

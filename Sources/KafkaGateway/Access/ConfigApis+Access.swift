@@ -44,12 +44,10 @@ extension AlterConfigs {
             access.refusal(ofConfigsOf: resource.resourceType, resource.resourceName)
                 ?? access.refusal(of: resource.configs.map { ($0.name, $0.value) })
         } answer: { resource, code in
-            var entry = AlterConfigsResponse.Responses()
-            entry.resourceType = resource.resourceType
-            entry.resourceName = resource.resourceName
-            entry.errorCode = code.rawValue
-            entry.errorMessage = access.objection(to: resource.configs.map { ($0.name, $0.value) })
-            return entry
+            AlterConfigsResponse.Responses(
+                errorCode: code.rawValue,
+                errorMessage: access.objection(to: resource.configs.map { ($0.name, $0.value) }),
+                resourceType: resource.resourceType, resourceName: resource.resourceName)
         }
     }
 }
@@ -67,12 +65,10 @@ extension IncrementalAlterConfigs {
             return access.refusal(ofConfigsOf: resource.resourceType, resource.resourceName)
                 ?? access.refusal(of: resource.configs.map { ($0.name, $0.value) })
         } answer: { resource, code in
-            var entry = IncrementalAlterConfigsResponse.Responses()
-            entry.resourceType = resource.resourceType
-            entry.resourceName = resource.resourceName
-            entry.errorCode = code.rawValue
-            entry.errorMessage = access.objection(to: resource.configs.map { ($0.name, $0.value) })
-            return entry
+            IncrementalAlterConfigsResponse.Responses(
+                errorCode: code.rawValue,
+                errorMessage: access.objection(to: resource.configs.map { ($0.name, $0.value) }),
+                resourceType: resource.resourceType, resourceName: resource.resourceName)
         }
     }
 }
@@ -92,14 +88,11 @@ extension AlterClientQuotas {
         }
         var response = AlterClientQuotasResponse()
         response.entries = request.entries.map { entry in
-            var answer = AlterClientQuotasResponse.Entries()
-            answer.errorCode = code.rawValue
-            answer.errorMessage = nil
+            var answer: AlterClientQuotasResponse.Entries = .init(
+                errorCode: code.rawValue, errorMessage: nil)
             answer.entity = entry.entity.map { part in
-                var wire = AlterClientQuotasResponse.Entries.Entity()
-                wire.entityType = part.entityType
-                wire.entityName = part.entityName
-                return wire
+                AlterClientQuotasResponse.Entries.Entity(
+                    entityType: part.entityType, entityName: part.entityName)
             }
             return answer
         }
@@ -114,8 +107,7 @@ extension AlterReplicaLogDirs {
         guard let code = access.refusal(.cluster) else { return nil }
         var response = AlterReplicaLogDirsResponse()
         response.results = request.dirs.flatMap(\.topics).map { topic in
-            var answer = AlterReplicaLogDirsResponse.Results()
-            answer.topicName = topic.name
+            var answer: AlterReplicaLogDirsResponse.Results = .init(topicName: topic.name)
             answer.partitions = topic.partitions.map { index in
                 var entry = AlterReplicaLogDirsResponse.Results.Partitions()
                 entry.partitionIndex = index
@@ -133,8 +125,8 @@ extension CreateAcls {
         _ request: inout CreateAclsRequest, _ access: Access
     ) -> Refusal<CreateAclsResponse>? {
         guard let code = access.refusal(.cluster) else { return nil }
-        var response = CreateAclsResponse()
-        response.results = request.creations.map { _ in entry(code.rawValue, nil) }
+        let response: CreateAclsResponse = .init(
+            results: request.creations.map { _ in entry(code.rawValue, nil) })
         return .whole(response)
     }
 }
@@ -144,8 +136,8 @@ extension DeleteAcls {
         _ request: inout DeleteAclsRequest, _ access: Access
     ) -> Refusal<DeleteAclsResponse>? {
         guard let code = access.refusal(.cluster) else { return nil }
-        var response = DeleteAclsResponse()
-        response.filterResults = request.filters.map { _ in refusal(code.rawValue, nil) }
+        let response: DeleteAclsResponse = .init(
+            filterResults: request.filters.map { _ in refusal(code.rawValue, nil) })
         return .whole(response)
     }
 }

@@ -84,12 +84,8 @@ extension FindCoordinator {
         guard access.version < 4 else {
             return access.sort(&request.coordinatorKeys, into: \.coordinators, refusal: refusal) {
                 key, code in
-                var answer = FindCoordinatorResponse.Coordinators()
-                answer.key = key
-                answer.nodeId = -1
-                answer.port = -1
-                answer.errorCode = code.rawValue
-                return answer
+                FindCoordinatorResponse.Coordinators(
+                    key: key, nodeId: -1, port: -1, errorCode: code.rawValue)
             }
         }
         guard let code = refusal(request.key) else { return nil }
@@ -170,10 +166,7 @@ extension DeleteGroups {
             access.refusal(.group, $0)
         } answer: {
             id, code in
-            var answer = DeleteGroupsResponse.Results()
-            answer.groupId = id
-            answer.errorCode = code.rawValue
-            return answer
+            DeleteGroupsResponse.Results(groupId: id, errorCode: code.rawValue)
         }
     }
 }

@@ -79,8 +79,7 @@ extension OffsetDelete {
         return access.sort(&request.topics, into: \.topics) { topic in
             access.refusal(.topic, topic.name)
         } answer: { topic, code in
-            var answer = OffsetDeleteResponse.Topics()
-            answer.name = topic.name
+            var answer: OffsetDeleteResponse.Topics = .init(name: topic.name)
             answer.partitions = topic.partitions.map { partition in
                 var entry = OffsetDeleteResponse.Topics.Partitions()
                 entry.partitionIndex = partition.partitionIndex
@@ -128,8 +127,7 @@ extension OffsetFetch {
         guard let code = access.refusal(.group, request.groupId) else {
             return .partial { $0.topics.hide(unnamed: isAll, access) }
         }
-        var response = OffsetFetchResponse()
-        response.errorCode = code.rawValue
+        var response: OffsetFetchResponse = .init(errorCode: code.rawValue)
         if access.version < 2 { response.topics = refused(request, code.rawValue) }
         return .whole(response)
     }

@@ -23,15 +23,10 @@ extension Produce {
             let table: String = access.loop.image.mergedTable(of: name) ?? name
             return access.has(.read(.topic), table) ? nil : .topicAuthorizationFailed
         } answer: { topic, code in
-            var answer = ProduceResponse.Responses()
-            answer.name = topic.name
-            answer.topicId = topic.topicId
+            var answer: ProduceResponse.Responses = .init(name: topic.name, topicId: topic.topicId)
             answer.partitionResponses = topic.partitionData.map { partition in
-                var entry = ProduceResponse.Responses.PartitionResponses()
-                entry.index = partition.index
-                entry.errorCode = code.rawValue
-                entry.baseOffset = -1
-                return entry
+                ProduceResponse.Responses.PartitionResponses(
+                    index: partition.index, errorCode: code.rawValue, baseOffset: -1)
             }
             return answer
         }
@@ -55,16 +50,12 @@ extension Fetch {
         guard !isOfQuorum else { return .whole(FetchResponse(.clusterAuthorizationFailed)) }
         var response = FetchResponse()
         response.responses = request.topics.map { topic in
-            var answer = FetchResponse.Responses()
-            answer.topic = topic.topic
-            answer.topicId = topic.topicId
+            var answer: FetchResponse.Responses = .init(topic: topic.topic, topicId: topic.topicId)
             answer.partitions = topic.partitions.map { partition in
-                var entry = FetchResponse.Responses.Partitions()
-                entry.partitionIndex = partition.partition
-                entry.errorCode = ErrorCode.topicAuthorizationFailed.rawValue
-                entry.highWatermark = -1
-                entry.records = .empty
-                return entry
+                FetchResponse.Responses.Partitions(
+                    partitionIndex: partition.partition,
+                    errorCode: ErrorCode.topicAuthorizationFailed.rawValue, highWatermark: -1,
+                    records: .empty)
             }
             return answer
         }
@@ -83,8 +74,7 @@ extension ListOffsets {
         access.sort(&request.topics, into: \.topics) { topic in
             access.refusal(.topic, topic.name)
         } answer: { topic, code in
-            var answer = ListOffsetsResponse.Topics()
-            answer.name = topic.name
+            var answer: ListOffsetsResponse.Topics = .init(name: topic.name)
             answer.partitions = topic.partitions.map { partition in
                 var entry = ListOffsetsResponse.Topics.Partitions()
                 entry.partitionIndex = partition.partitionIndex
@@ -103,14 +93,11 @@ extension DeleteRecords {
         access.sort(&request.topics, into: \.topics) { topic in
             access.refusal(.topic, topic.name)
         } answer: { topic, code in
-            var answer = DeleteRecordsResponse.Topics()
-            answer.name = topic.name
+            var answer: DeleteRecordsResponse.Topics = .init(name: topic.name)
             answer.partitions = topic.partitions.map { partition in
-                var entry = DeleteRecordsResponse.Topics.Partitions()
-                entry.partitionIndex = partition.partitionIndex
-                entry.lowWatermark = -1
-                entry.errorCode = code.rawValue
-                return entry
+                DeleteRecordsResponse.Topics.Partitions(
+                    partitionIndex: partition.partitionIndex, lowWatermark: -1,
+                    errorCode: code.rawValue)
             }
             return answer
         }
@@ -125,8 +112,7 @@ extension OffsetForLeaderEpoch {
         return access.sort(&request.topics, into: \.topics) { topic in
             access.refusal(.topic, topic.topic)
         } answer: { topic, code in
-            var answer = OffsetForLeaderEpochResponse.Topics()
-            answer.topic = topic.topic
+            var answer: OffsetForLeaderEpochResponse.Topics = .init(topic: topic.topic)
             answer.partitions = topic.partitions.map { partition in
                 var entry = OffsetForLeaderEpochResponse.Topics.Partitions()
                 entry.partition = partition.partition
@@ -150,8 +136,7 @@ extension DescribeProducers {
         return access.sort(&request.topics, into: \.topics) { topic in
             access.refusal(.topic, topic.name)
         } answer: { topic, code in
-            var answer = DescribeProducersResponse.Topics()
-            answer.name = topic.name
+            var answer: DescribeProducersResponse.Topics = .init(name: topic.name)
             answer.partitions = topic.partitionIndexes.map { index in
                 var entry = DescribeProducersResponse.Topics.Partitions()
                 entry.partitionIndex = index

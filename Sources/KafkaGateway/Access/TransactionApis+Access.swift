@@ -37,13 +37,12 @@ extension AddPartitionsToTxn {
         var response = AddPartitionsToTxnResponse()
         response.resultsByTopicV3AndBelow = zip(request.v3AndBelowTopics, codes).map {
             topic, code in
-            var answer = AddPartitionsToTxnResponse.ResultsByTopicV3AndBelow()
-            answer.name = topic.name
+            var answer: AddPartitionsToTxnResponse.ResultsByTopicV3AndBelow = .init(
+                name: topic.name)
             answer.resultsByPartition = topic.partitions.map { index in
-                var entry = AddPartitionsToTxnResponse.ResultsByTopicV3AndBelow.ResultsByPartition()
-                entry.partitionIndex = index
-                entry.partitionErrorCode = (code ?? .operationNotAttempted).rawValue
-                return entry
+                AddPartitionsToTxnResponse.ResultsByTopicV3AndBelow.ResultsByPartition(
+                    partitionIndex: index,
+                    partitionErrorCode: (code ?? .operationNotAttempted).rawValue)
             }
             return answer
         }
@@ -97,11 +96,9 @@ extension WriteTxnMarkers {
         else { return nil }
         var response = WriteTxnMarkersResponse()
         response.markers = request.markers.map { marker in
-            var answer = WriteTxnMarkersResponse.Markers()
-            answer.producerId = marker.producerId
+            var answer: WriteTxnMarkersResponse.Markers = .init(producerId: marker.producerId)
             answer.topics = marker.topics.map { topic in
-                var entry = WriteTxnMarkersResponse.Markers.Topics()
-                entry.name = topic.name
+                var entry: WriteTxnMarkersResponse.Markers.Topics = .init(name: topic.name)
                 entry.partitions = topic.partitionIndexes.map { index in
                     var partition = WriteTxnMarkersResponse.Markers.Topics.Partitions()
                     partition.partitionIndex = index

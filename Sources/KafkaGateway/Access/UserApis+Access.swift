@@ -29,10 +29,7 @@ extension AlterUserScramCredentials {
         var response = AlterUserScramCredentialsResponse()
         let users = Set(request.deletions.map(\.name) + request.upsertions.map(\.name))
         response.results = users.sorted().map { user in
-            var result = AlterUserScramCredentialsResponse.Results()
-            result.user = user
-            result.errorCode = code.rawValue
-            return result
+            AlterUserScramCredentialsResponse.Results(user: user, errorCode: code.rawValue)
         }
         return .whole(response)
     }

@@ -41,9 +41,7 @@ extension OffsetCommit: CoordinatorApi {
 
     static func refusal(of request: OffsetCommitRequest, _ code: ErrorCode) -> OffsetCommitResponse
     {
-        var response: OffsetCommitResponse = OffsetCommitResponse()
-        response.topics = request.topics.map { refusal(of: $0, code) }
-        return response
+        OffsetCommitResponse(topics: request.topics.map { refusal(of: $0, code) })
     }
 
     static func isSuccess(_ response: OffsetCommitResponse) -> Bool {
@@ -63,9 +61,7 @@ extension TxnOffsetCommit: CoordinatorApi {
     static func refusal(of request: TxnOffsetCommitRequest, _ code: ErrorCode)
         -> TxnOffsetCommitResponse
     {
-        var response: TxnOffsetCommitResponse = TxnOffsetCommitResponse()
-        response.topics = request.topics.map { refusal(of: $0, code) }
-        return response
+        TxnOffsetCommitResponse(topics: request.topics.map { refusal(of: $0, code) })
     }
 
     static func isSuccess(_ response: TxnOffsetCommitResponse) -> Bool {

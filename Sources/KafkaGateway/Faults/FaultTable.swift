@@ -67,16 +67,10 @@ package final class FaultTable: Sendable {
     }
 
     private static func row(of entry: Entry) -> ControlFaultsResponse.Faults {
-        var row: ControlFaultsResponse.Faults = ControlFaultsResponse.Faults()
-        row.id = entry.id
-        row.api = "\(entry.fault.api)"
-        row.kind = entry.fault.kind
-        row.topic = entry.fault.topic
-        row.group = entry.fault.group
-        row.clientId = entry.fault.clientID
-        row.hits = entry.hitCount
-        row.held = Int32(clamping: entry.held.count)
-        return row
+        ControlFaultsResponse.Faults(
+            id: entry.id, api: "\(entry.fault.api)", kind: entry.fault.kind,
+            topic: entry.fault.topic, group: entry.fault.group, clientId: entry.fault.clientID,
+            hits: entry.hitCount, held: Int32(clamping: entry.held.count))
     }
 
     // MARK: Requests

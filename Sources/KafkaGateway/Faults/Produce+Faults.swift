@@ -65,9 +65,7 @@ extension Produce: FaultableApi {
         _ context: RequestContext
     ) -> ProduceResponse.Responses {
         let found = context.loop.find(RequestedTopic(topic, version: context.version))
-        var answer: ProduceResponse.Responses = ProduceResponse.Responses()
-        answer.name = topic.name
-        answer.topicId = topic.topicId
+        var answer: ProduceResponse.Responses = .init(name: topic.name, topicId: topic.topicId)
         for partition in topic.partitionData {
             let batch: SequencedBatch? = SequencedBatch(partition, of: topic, found, in: frame)
             var entry: Pending.Entry = Pending.Entry()

@@ -122,11 +122,11 @@ extension RelayedFrame {
     /// Names a range of a reply that the target holds back, without its bytes.
     init(held range: Range<Int>) {
         self.init()
-        var piece: FramePiece = FramePiece()
-        piece.start = Int32(clamping: range.lowerBound)
-        piece.length = Int32(clamping: range.count)
-        piece.plain = .null
-        pieces = [piece]
+        pieces = [
+            FramePiece(
+                start: Int32(clamping: range.lowerBound), length: Int32(clamping: range.count),
+                plain: .null)
+        ]
     }
 
     /// The range of ``init(held:)``; nil for any other frame.
@@ -138,17 +138,14 @@ extension RelayedFrame {
     }
 
     mutating func append(plain records: Records) {
-        var piece: FramePiece = FramePiece()
-        piece.plain = records
-        pieces.append(piece)
+        pieces.append(FramePiece(plain: records))
     }
 
     mutating func append(_ range: Range<Int>, of extent: StoreExtent) {
         if !extents.contains(extent) { extents.append(extent) }
-        var piece: FramePiece = FramePiece()
-        piece.extent = Int16(extents.firstIndex(of: extent) ?? -1)
-        piece.start = Int32(range.lowerBound)
-        piece.length = Int32(range.count)
-        pieces.append(piece)
+        pieces.append(
+            FramePiece(
+                extent: Int16(extents.firstIndex(of: extent) ?? -1), start: Int32(range.lowerBound),
+                length: Int32(range.count)))
     }
 }

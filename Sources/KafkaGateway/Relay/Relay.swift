@@ -87,9 +87,7 @@ extension RequestContext {
 extension RelayResponse: CodedResponse {
     /// Has the relay end the client's connection.
     static var hangUp: RelayResponse {
-        var response: RelayResponse = RelayResponse()
-        response.isLast = true
-        return response
+        RelayResponse(isLast: true)
     }
 
     /// Adds the error codes of a reply, which the relay counts for its metrics.

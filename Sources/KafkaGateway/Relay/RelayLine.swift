@@ -112,8 +112,7 @@ final class RelayLine {
             guard link.links.works(from: loop.broker.nodeID, to: target) else {
                 return breakOff(at: first.number, in: loop)
             }
-            var request: RelayRequest = RelayRequest()
-            (request.sequence, request.epoch) = (first.number, link.epoch)
+            var request: RelayRequest = .init(sequence: first.number, epoch: link.epoch)
             if sentCount == 0 {
                 request.client = .init(first.connection, in: loop)
                 lastDrained = loop.now

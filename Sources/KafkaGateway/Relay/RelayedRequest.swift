@@ -288,9 +288,9 @@ final class RelayedRequest: Waiting {
     }
 
     private func askForPiece(of byteCount: Int, in loop: LoopContext) -> Reply? {
-        var request: RelayRequest = RelayRequest()
-        request.frame = RelayedFrame(
-            held: taken.count..<min(taken.count + loop.relayedPieceBytes, byteCount))
+        let request: RelayRequest = .init(
+            frame: RelayedFrame(
+                held: taken.count..<min(taken.count + loop.relayedPieceBytes, byteCount)))
         response = Answer(to: loop)
         line.send(request, in: loop, response)
         return nil

@@ -208,10 +208,10 @@ final class ServedFrame: Waiting {
         loop.relays?.plainBytes.add(plainCount)
         loop.count(plainCount, of: client.info, by: .plain)
         loop.count(reply.byteCount - reply.bytes.count - plainCount, of: client.info, by: .store)
-        var response: RelayResponse = RelayResponse()
-        response.frame =
-            isHeld
-            ? RelayedFrame(held: 0..<reply.byteCount) : references.frame(withMissingAt: relayObject)
+        var response: RelayResponse = .init(
+            frame: isHeld
+                ? RelayedFrame(held: 0..<reply.byteCount)
+                : references.frame(withMissingAt: relayObject))
         client.held = isHeld ? reply : nil
         response.count(errorsOf: reply)
         response.isLast = client.isEnded(by: reply, in: context.loop)

@@ -37,11 +37,9 @@ enum ControlMirror: Api {
         of asked: DescribeProducersRequest.Topics, in context: RequestContext
     ) -> DescribeProducersResponse.Topics {
         let id: Uuid = context.loop.broker.image.topics[asked.name]?.id ?? .zero
-        var topic: DescribeProducersResponse.Topics = DescribeProducersResponse.Topics()
-        topic.name = asked.name
+        var topic: DescribeProducersResponse.Topics = .init(name: asked.name)
         topic.partitions = asked.partitionIndexes.map { index in
-            var entry = DescribeProducersResponse.Topics.Partitions()
-            entry.partitionIndex = index
+            var entry: DescribeProducersResponse.Topics.Partitions = .init(partitionIndex: index)
             if let isClosed = context.loop.broker.replica(of: id, index)?.isClosedAsCopy() {
                 entry.copyState = (isClosed ? CopyState.closed : .open).rawValue
             }

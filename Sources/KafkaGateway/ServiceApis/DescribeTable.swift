@@ -21,13 +21,13 @@ enum DescribeTable: Api {
         guard let topic = broker.image.topics[request.topic] else {
             return .reply(context.reply(DescribeTableResponse(.unknownTopicOrPartition)))
         }
-        var response: DescribeTableResponse = DescribeTableResponse()
-        response.apiUrl = broker.configuration.admin.advertisedURL
+        var response: DescribeTableResponse = .init(
+            apiUrl: broker.configuration.admin.advertisedURL)
         response.partitions = broker.replicas.all(of: topic.id).map { replica in
-            var entry = DescribeTableResponse.Partitions()
-            entry.index = replica.partition.partition.rawValue
-            entry.compactedOffset = replica.compactedEnd.rawValue
-            entry.sizeBytes = replica.estimatedByteCount
+            var entry: DescribeTableResponse.Partitions = .init(
+                index: replica.partition.partition.rawValue,
+                compactedOffset: replica.compactedEnd.rawValue,
+                sizeBytes: replica.estimatedByteCount)
             let log: StableRecords? = replica.stableRecords(
                 since: ReaderPosition(.zero, in: .none, lossCount: 0))
             entry.purgedOffset = log?.purge.end.rawValue ?? 0
@@ -77,11 +77,10 @@ extension DescribeTableResponse: CodedResponse {
             entry.writtenEnd = written.end.rawValue
             for open in written.undecided where listsTransactions && open.firstOffset < written.end
             {
-                var listed: Partitions.Undecided = Partitions.Undecided()
-                (listed.producerId, listed.firstOffset) = (
-                    open.producerID.rawValue, open.firstOffset.rawValue
-                )
-                entry.undecided.append(listed)
+                entry.undecided.append(
+                    Partitions.Undecided(
+                        producerId: open.producerID.rawValue, firstOffset: open.firstOffset.rawValue
+                    ))
             }
             return entry
         }

@@ -21,8 +21,7 @@ extension BrokerConnection {
         var client = try begin(login)
         var next: [UInt8]? = client.first
         while let token = next {
-            var request = SaslAuthenticateRequest()
-            request.authBytes = token
+            let request: SaslAuthenticateRequest = .init(authBytes: token)
             let answer = try ask(request)
             guard answer.errorCode == 0 else {
                 throw .loginFailed(
@@ -74,8 +73,7 @@ extension BrokerConnection {
     }
 
     private func choose(_ mechanism: SaslMechanism) throws(ClientError) {
-        var request = SaslHandshakeRequest()
-        request.mechanism = mechanism.rawValue
+        let request: SaslHandshakeRequest = .init(mechanism: mechanism.rawValue)
         let answer = try ask(request)
         switch ErrorCode(rawValue: answer.errorCode) {
         case .none: return

@@ -156,9 +156,8 @@ package final class BrokerConnection {
     /// Asks for the versions; a broker that does not know ours says so in version 0, with its own
     /// (KIP-511).
     private func negotiate() throws(ClientError) {
-        var request = ApiVersionsRequest()
-        request.clientSoftwareName = client.software
-        request.clientSoftwareVersion = client.version
+        let request: ApiVersionsRequest = .init(
+            clientSoftwareName: client.software, clientSoftwareVersion: client.version)
         try send(request, version: 3)
         var response = try receiveVersions(3)
         if ErrorCode(rawValue: response.errorCode) == .unsupportedVersion {
@@ -180,9 +179,7 @@ package final class BrokerConnection {
         if version > 0, frame.bytes.byteCount >= 6,
             frame.bytes.integer(at: 4, as: Int16.self) == ErrorCode.unsupportedVersion.rawValue
         {
-            var response = ApiVersionsResponse()
-            response.errorCode = ErrorCode.unsupportedVersion.rawValue
-            return response
+            return ApiVersionsResponse(errorCode: ErrorCode.unsupportedVersion.rawValue)
         }
         return try decode(ApiVersionsRequest.self, version: version, frame: frame)
     }

@@ -4,15 +4,11 @@ package import Security
 extension KafkaClient {
     /// The ACLs that a filter matches, by resource.
     package func acls(matching filter: AclFilter) throws(ClientError) -> [Acl] {
-        var request = DescribeAclsRequest()
-        request.resourceTypeFilter = filter.type?.rawValue ?? any
-        request.resourceNameFilter = filter.name
-        request.patternTypeFilter = filter.kind.rawValue
-        request.principalFilter = filter.principal
-        request.hostFilter = filter.host
-        request.operation = filter.operation?.rawValue ?? any
-        request.permissionType = filter.permission?.rawValue ?? any
-        request.includeDormancy = true
+        let request: DescribeAclsRequest = .init(
+            resourceTypeFilter: filter.type?.rawValue ?? any, resourceNameFilter: filter.name,
+            patternTypeFilter: filter.kind.rawValue, principalFilter: filter.principal,
+            hostFilter: filter.host, operation: filter.operation?.rawValue ?? any,
+            permissionType: filter.permission?.rawValue ?? any, includeDormancy: true)
         let response = try retrying { () throws(ClientError) in
             let response = try ask(request)
             try check(response.errorCode, "ACLs", response.errorMessage)
@@ -33,16 +29,11 @@ extension KafkaClient {
     package func createAcls(_ acls: [Acl]) throws(ClientError) {
         var request = CreateAclsRequest()
         request.creations = acls.map { acl in
-            var creation = CreateAclsRequest.Creations()
-            creation.resourceType = acl.pattern.type.rawValue
-            creation.resourceName = acl.pattern.name
-            creation.resourcePatternType = acl.pattern.kind.rawValue
-            creation.principal = acl.principal
-            creation.host = acl.host
-            creation.operation = acl.operation.rawValue
-            creation.permissionType = acl.permission.rawValue
-            creation.isDormant = acl.isDormant
-            return creation
+            CreateAclsRequest.Creations(
+                resourceType: acl.pattern.type.rawValue, resourceName: acl.pattern.name,
+                resourcePatternType: acl.pattern.kind.rawValue, principal: acl.principal,
+                host: acl.host, operation: acl.operation.rawValue,
+                permissionType: acl.permission.rawValue, isDormant: acl.isDormant)
         }
         try retrying { () throws(ClientError) in
             for (acl, result) in zip(acls, try ask(request).results) {
@@ -57,15 +48,11 @@ extension KafkaClient {
     package func deleteAcls(matching filters: [AclFilter]) throws(ClientError) -> [Acl] {
         var request = DeleteAclsRequest()
         request.filters = filters.map { filter in
-            var wire = DeleteAclsRequest.Filters()
-            wire.resourceTypeFilter = filter.type?.rawValue ?? any
-            wire.resourceNameFilter = filter.name
-            wire.patternTypeFilter = filter.kind.rawValue
-            wire.principalFilter = filter.principal
-            wire.hostFilter = filter.host
-            wire.operation = filter.operation?.rawValue ?? any
-            wire.permissionType = filter.permission?.rawValue ?? any
-            return wire
+            DeleteAclsRequest.Filters(
+                resourceTypeFilter: filter.type?.rawValue ?? any, resourceNameFilter: filter.name,
+                patternTypeFilter: filter.kind.rawValue, principalFilter: filter.principal,
+                hostFilter: filter.host, operation: filter.operation?.rawValue ?? any,
+                permissionType: filter.permission?.rawValue ?? any)
         }
         var deleted: Set<Acl> = []
         try retrying { () throws(ClientError) in

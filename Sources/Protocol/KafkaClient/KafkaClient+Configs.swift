@@ -57,14 +57,10 @@ extension KafkaClient {
     package func configs(
         of resource: ConfigResource, keys: [String]? = nil, at broker: Int32? = nil
     ) throws(ClientError) -> [DescribeConfigsResponse.Results.Configs] {
-        var wanted = DescribeConfigsRequest.Resources()
-        wanted.resourceType = resource.type
-        wanted.resourceName = resource.name
-        wanted.configurationKeys = keys
-        var request = DescribeConfigsRequest()
-        request.resources = [wanted]
-        request.includeSynonyms = true
-        request.includeDocumentation = true
+        let wanted: DescribeConfigsRequest.Resources = .init(
+            resourceType: resource.type, resourceName: resource.name, configurationKeys: keys)
+        let request: DescribeConfigsRequest = .init(
+            resources: [wanted], includeSynonyms: true, includeDocumentation: true)
         return try retrying { () throws(ClientError) in
             let destination: Destination = broker.map { .broker($0) } ?? resource.destination
             guard let result = try ask(request, of: destination).results.first else { return [] }
@@ -81,14 +77,11 @@ extension KafkaClient {
     ) throws(ClientError) -> [String: [DescribeConfigsResponse.Results.Configs]] {
         var found: [String: [DescribeConfigsResponse.Results.Configs]] = [:]
         for batch in topics.batches {
-            var request = DescribeConfigsRequest()
-            request.includeSynonyms = true
+            var request: DescribeConfigsRequest = .init(includeSynonyms: true)
             request.resources = batch.map { name in
-                var resource = DescribeConfigsRequest.Resources()
-                resource.resourceType = ConfigResource.topic(name).type
-                resource.resourceName = name
-                resource.configurationKeys = keys
-                return resource
+                DescribeConfigsRequest.Resources(
+                    resourceType: ConfigResource.topic(name).type, resourceName: name,
+                    configurationKeys: keys)
             }
             for result in try ask(request).results {
                 if result.errorCode == 0 {
@@ -139,9 +132,9 @@ extension KafkaClient {
         onlyValidating: Bool
     ) throws(ClientError) {
         guard let resource = resources.first else { return }
-        var request = IncrementalAlterConfigsRequest()
-        request.resources = resources.map { .init($0, operations: changes) }
-        request.validateOnly = onlyValidating
+        let request: IncrementalAlterConfigsRequest = .init(
+            resources: resources.map { .init($0, operations: changes) },
+            validateOnly: onlyValidating)
         var destination = resource.destination
         // If the node is down, the request goes to the active controller instead.
         if case .broker = resource, try isAtControllers(), (try? connection(to: destination)) == nil
@@ -179,11 +172,7 @@ extension IncrementalAlterConfigsRequest.Resources {
         resourceType = resource.type
         resourceName = resource.name
         configs = operations.map { key, operation, value in
-            var config = Configs()
-            config.name = key
-            config.configOperation = operation.rawValue
-            config.value = value
-            return config
+            Configs(name: key, configOperation: operation.rawValue, value: value)
         }
     }
 }

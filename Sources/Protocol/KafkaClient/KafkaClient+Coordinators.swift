@@ -23,10 +23,8 @@ extension KafkaClient {
         of kind: Coordinated, _ key: String
     ) throws(ClientError) -> Int32 {
         try retrying { () throws(ClientError) in
-            var request = FindCoordinatorRequest()
-            request.key = key
-            request.keyType = kind.rawValue
-            request.coordinatorKeys = [key]
+            let request: FindCoordinatorRequest = .init(
+                key: key, keyType: kind.rawValue, coordinatorKeys: [key])
             let response = try ask(request)
             if let found = response.coordinators.first {
                 try check(found.errorCode, "\(kind.noun) \(key)", found.errorMessage)

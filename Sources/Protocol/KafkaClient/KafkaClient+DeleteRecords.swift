@@ -8,15 +8,10 @@ extension KafkaClient {
     package func deleteRecords(
         before offset: Offset?, of partition: PartitionName
     ) throws(ClientError) -> Offset {
-        var wanted = DeleteRecordsRequest.Topics.Partitions()
-        wanted.partitionIndex = partition.index
-        wanted.offset = offset?.rawValue ?? -1
-        var topic = DeleteRecordsRequest.Topics()
-        topic.name = partition.topic
-        topic.partitions = [wanted]
-        var request = DeleteRecordsRequest()
-        request.topics = [topic]
-        request.timeoutMs = answerTimeoutMs
+        let wanted: DeleteRecordsRequest.Topics.Partitions = .init(
+            partitionIndex: partition.index, offset: offset?.rawValue ?? -1)
+        let topic: DeleteRecordsRequest.Topics = .init(name: partition.topic, partitions: [wanted])
+        let request: DeleteRecordsRequest = .init(topics: [topic], timeoutMs: answerTimeoutMs)
         return try withLeader(
             of: partition.index, topic: partition.topic
         ) { broker, _ throws(ClientError) in

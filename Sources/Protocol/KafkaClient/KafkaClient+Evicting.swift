@@ -21,30 +21,23 @@ extension KafkaClient {
         switch group.type {
         case "share":
             return try members.map { member throws(ClientError) in
-                var request: ShareGroupHeartbeatRequest = ShareGroupHeartbeatRequest()
-                request.groupId = group.id
-                request.memberId = member.id
-                request.memberEpoch = -1
+                let request: ShareGroupHeartbeatRequest = .init(
+                    groupId: group.id, memberId: member.id, memberEpoch: -1)
                 return try ask(request, of: broker).errorCode
             }
         case "streams":
             return try members.map { member throws(ClientError) in
-                var request: StreamsGroupHeartbeatRequest = StreamsGroupHeartbeatRequest()
-                request.groupId = group.id
-                request.memberId = member.id
-                request.instanceId = member.instanceID
-                request.memberEpoch = -1
+                let request: StreamsGroupHeartbeatRequest = .init(
+                    groupId: group.id, memberId: member.id, memberEpoch: -1,
+                    instanceId: member.instanceID)
                 return try ask(request, of: broker).errorCode
             }
         default:
-            var request: LeaveGroupRequest = LeaveGroupRequest()
-            request.groupId = group.id
+            var request: LeaveGroupRequest = .init(groupId: group.id)
             request.members = members.map { member in
-                var leaving: LeaveGroupRequest.Members = LeaveGroupRequest.Members()
-                leaving.memberId = member.id
-                leaving.groupInstanceId = member.instanceID
-                leaving.reason = "an administrator has evicted the member"
-                return leaving
+                LeaveGroupRequest.Members(
+                    memberId: member.id, groupInstanceId: member.instanceID,
+                    reason: "an administrator has evicted the member")
             }
             let response: LeaveGroupResponse = try ask(request, of: broker)
             return [response.errorCode] + response.members.map(\.errorCode)

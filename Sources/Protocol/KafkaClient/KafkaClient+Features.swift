@@ -56,16 +56,13 @@ extension KafkaClient {
                 steps.filter { $0.feature == ClusterFeature.kraftVersion }, unsafe: unsafe,
                 onlyValidating: onlyValidating)
         }
-        var request = UpdateFeaturesRequest()
-        request.timeoutMs = answerTimeoutMs
-        request.validateOnly = onlyValidating
+        var request: UpdateFeaturesRequest = .init(
+            timeoutMs: answerTimeoutMs, validateOnly: onlyValidating)
         request.featureUpdates = steps.map { step in
-            var update = UpdateFeaturesRequest.FeatureUpdates()
-            update.feature = step.feature
-            update.maxVersionLevel = step.to
-            update.allowDowngrade = step.to < step.from
-            update.upgradeType = step.to >= step.from ? 1 : unsafe ? 3 : 2
-            return update
+            UpdateFeaturesRequest.FeatureUpdates(
+                feature: step.feature, maxVersionLevel: step.to,
+                allowDowngrade: step.to < step.from,
+                upgradeType: step.to >= step.from ? 1 : unsafe ? 3 : 2)
         }
         try retrying { () throws(ClientError) in
             if onlyValidating { try requireValidation() }

@@ -102,14 +102,10 @@ extension FetchRequest {
         _ topic: MetadataResponse.Topics, _ index: Int32, from offset: Offset, maxWaitMs: Int32,
         maxBytes: Int32, _ isolation: IsolationLevel, _ knownPartitionCount: Int
     ) {
-        var partition = Topics.Partitions()
-        partition.partition = index
-        partition.fetchOffset = offset.rawValue
-        partition.partitionMaxBytes = maxBytes
-        var wanted = Topics()
-        wanted.topic = topic.name ?? ""
-        wanted.topicId = topic.topicId
-        wanted.partitions = [partition]
+        let partition: Topics.Partitions = .init(
+            partition: index, fetchOffset: offset.rawValue, partitionMaxBytes: maxBytes)
+        let wanted: Topics = .init(
+            topic: topic.name ?? "", topicId: topic.topicId, partitions: [partition])
         self.init()
         self.maxWaitMs = maxWaitMs
         minBytes = 1

@@ -26,9 +26,7 @@ extension KafkaClient {
 
     /// The last rebalances of a group, the newest first; nil if its coordinator does not tell them.
     package func rebalances(of group: GroupDescription) throws(ClientError) -> [GroupRebalance]? {
-        var request = DescribeGroupsRequest()
-        request.groups = [group.id]
-        request.includeRebalances = true
+        let request: DescribeGroupsRequest = .init(groups: [group.id], includeRebalances: true)
         return try withCoordinator(of: group.id) { broker throws(ClientError) in
             try ask(request, of: .broker(broker)).groups.first?.rebalances?.map(GroupRebalance.init)
         }
@@ -58,26 +56,22 @@ extension KafkaClient {
         let node = try connection(to: .broker(broker))
         switch type {
         case "classic":
-            var request = DescribeGroupsRequest()
-            request.groups = ids
+            let request: DescribeGroupsRequest = .init(groups: ids)
             return try ask(request, of: .broker(broker)).groups.map {
                 ($0.errorCode, $0.errorMessage, GroupDescription(classic: $0, coordinator: broker))
             }
         case "consumer" where node.offers(ConsumerGroupDescribeRequest.self):
-            var request = ConsumerGroupDescribeRequest()
-            request.groupIds = ids
+            let request: ConsumerGroupDescribeRequest = .init(groupIds: ids)
             return try ask(request, of: .broker(broker)).groups.map {
                 ($0.errorCode, $0.errorMessage, GroupDescription(consumer: $0, coordinator: broker))
             }
         case "share" where node.offers(ShareGroupDescribeRequest.self):
-            var request = ShareGroupDescribeRequest()
-            request.groupIds = ids
+            let request: ShareGroupDescribeRequest = .init(groupIds: ids)
             return try ask(request, of: .broker(broker)).groups.map {
                 ($0.errorCode, $0.errorMessage, GroupDescription(share: $0, coordinator: broker))
             }
         case "streams" where node.offers(StreamsGroupDescribeRequest.self):
-            var request = StreamsGroupDescribeRequest()
-            request.groupIds = ids
+            let request: StreamsGroupDescribeRequest = .init(groupIds: ids)
             return try ask(request, of: .broker(broker)).groups.map {
                 ($0.errorCode, $0.errorMessage, GroupDescription(streams: $0, coordinator: broker))
             }

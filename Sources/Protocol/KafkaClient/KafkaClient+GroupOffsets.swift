@@ -42,13 +42,8 @@ extension KafkaClient {
         throws(ClientError)
         -> [CommittedOffset]
     {
-        var wanted = OffsetFetchRequest.Groups()
-        wanted.groupId = group
-        wanted.topics = nil
-        var request = OffsetFetchRequest()
-        request.groupId = group
-        request.topics = nil
-        request.groups = [wanted]
+        let wanted: OffsetFetchRequest.Groups = .init(groupId: group, topics: nil)
+        let request: OffsetFetchRequest = .init(groupId: group, topics: nil, groups: [wanted])
         let offsets = try withCoordinator(of: group) { broker throws(ClientError) in
             if isShare { return try startOffsets(of: group, skippingErrors: true) }
             let response = try ask(request, of: .broker(broker), atMost: Self.newestByName)
@@ -78,10 +73,7 @@ extension KafkaClient {
         for batch in groups.filter({ !$0.isShare }).map(\.id).batches {
             var request = OffsetFetchRequest()
             request.groups = batch.map { id in
-                var wanted = OffsetFetchRequest.Groups()
-                wanted.groupId = id
-                wanted.topics = nil
-                return wanted
+                OffsetFetchRequest.Groups(groupId: id, topics: nil)
             }
             let response = try ask(request, of: .broker(broker), atMost: Self.newestByName)
             for group in response.groups where group.errorCode == 0 {
@@ -107,22 +99,18 @@ extension KafkaClient {
     package func commit(
         _ offsets: [CommittedOffset], for group: String, as member: GroupMembership? = nil
     ) throws(ClientError) {
-        var request = OffsetCommitRequest()
-        request.groupId = group
+        var request: OffsetCommitRequest = .init(groupId: group)
         if let member {
             request.memberId = member.id
             request.generationIdOrMemberEpoch = member.generation
         }
         let topics = Dictionary(grouping: offsets, by: \.topic).sorted { $0.key < $1.key }
         request.topics = topics.map { name, offsets in
-            var topic = OffsetCommitRequest.Topics()
-            topic.name = name
+            var topic: OffsetCommitRequest.Topics = .init(name: name)
             topic.partitions = offsets.map { offset in
-                var partition = OffsetCommitRequest.Topics.Partitions()
-                partition.partitionIndex = offset.partition
-                partition.committedOffset = offset.offset.rawValue
-                partition.committedMetadata = offset.metadata
-                return partition
+                OffsetCommitRequest.Topics.Partitions(
+                    partitionIndex: offset.partition, committedOffset: offset.offset.rawValue,
+                    committedMetadata: offset.metadata)
             }
             return topic
         }
@@ -143,16 +131,12 @@ extension KafkaClient {
         _ offsets: [CommittedOffset], of group: String, isShare: Bool
     ) throws(ClientError) {
         if isShare { return try deleteStartOffsets(offsets, of: group) }
-        var request = OffsetDeleteRequest()
-        request.groupId = group
+        var request: OffsetDeleteRequest = .init(groupId: group)
         request.topics = offsets.map { PartitionName($0.topic, $0.partition) }.byTopic()
             .map { group in
-                var topic = OffsetDeleteRequest.Topics()
-                topic.name = group.topic
+                var topic: OffsetDeleteRequest.Topics = .init(name: group.topic)
                 topic.partitions = group.partitions.map { index in
-                    var partition = OffsetDeleteRequest.Topics.Partitions()
-                    partition.partitionIndex = index
-                    return partition
+                    OffsetDeleteRequest.Topics.Partitions(partitionIndex: index)
                 }
                 return topic
             }

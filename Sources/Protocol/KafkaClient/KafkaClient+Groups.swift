@@ -39,8 +39,7 @@ extension KafkaClient {
 
     /// Deletes a group that has no members, with its offsets.
     package func deleteGroup(_ id: String) throws(ClientError) {
-        var request = DeleteGroupsRequest()
-        request.groupsNames = [id]
+        let request: DeleteGroupsRequest = .init(groupsNames: [id])
         try withCoordinator(of: id) { broker throws(ClientError) in
             for result in try change(request, by: .broker(broker)).results {
                 if result.errorCode == ErrorCode.groupIdNotFound.rawValue, mayBeDone { return }

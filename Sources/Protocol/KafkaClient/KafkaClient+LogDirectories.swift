@@ -35,10 +35,7 @@ extension KafkaClient {
         let known = brokers == nil ? try metadata(of: []).brokers.map(\.nodeId).sorted() : []
         var request = DescribeLogDirsRequest()
         request.topics = partitions?.byTopic().map { group in
-            var topic = DescribeLogDirsRequest.Topics()
-            topic.topic = group.topic
-            topic.partitions = group.partitions
-            return topic
+            DescribeLogDirsRequest.Topics(topic: group.topic, partitions: group.partitions)
         }
         var directories: [LogDirectory] = []
         for broker in brokers ?? known {
@@ -57,16 +54,11 @@ extension KafkaClient {
     package func move(
         _ partitions: [PartitionName], to directory: String, on broker: Int32
     ) throws(ClientError) -> [PartitionOutcome] {
-        var target = AlterReplicaLogDirsRequest.Dirs()
-        target.path = directory
+        var target: AlterReplicaLogDirsRequest.Dirs = .init(path: directory)
         target.topics = partitions.byTopic().map { group in
-            var topic = AlterReplicaLogDirsRequest.Dirs.Topics()
-            topic.name = group.topic
-            topic.partitions = group.partitions
-            return topic
+            AlterReplicaLogDirsRequest.Dirs.Topics(name: group.topic, partitions: group.partitions)
         }
-        var request = AlterReplicaLogDirsRequest()
-        request.dirs = [target]
+        let request: AlterReplicaLogDirsRequest = .init(dirs: [target])
         return try retrying { () throws(ClientError) in
             try ask(request, of: .broker(broker)).results.flatMap { topic in
                 topic.partitions.map { result in

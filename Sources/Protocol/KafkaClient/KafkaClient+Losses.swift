@@ -25,16 +25,11 @@ extension KafkaClient {
         from offset: Offset, of version: LogVersion, epochs: [EpochStart] = [],
         in partition: PartitionName, currentEpoch: LeaderEpoch = .none
     ) throws(ClientError) -> Offset {
-        var asked = OffsetForLeaderEpochRequest.Topics.Partitions()
-        asked.partition = partition.index
-        asked.currentLeaderEpoch = currentEpoch.rawValue
-        asked.readerOffset = offset.rawValue
-        asked.leaderEpoch = version.epoch.rawValue
-        asked.lossCount = version.lossCount
-        asked.logEpochs = epochs
-        var request = OffsetForLeaderEpochRequest()
-        request.replicaId = -1
-        request.topics = [.init()]
+        let asked: OffsetForLeaderEpochRequest.Topics.Partitions = .init(
+            partition: partition.index, currentLeaderEpoch: currentEpoch.rawValue,
+            leaderEpoch: version.epoch.rawValue, readerOffset: offset.rawValue,
+            lossCount: version.lossCount, logEpochs: epochs)
+        var request: OffsetForLeaderEpochRequest = .init(replicaId: -1, topics: [.init()])
         request.topics[0].topic = partition.topic
         request.topics[0].partitions = [asked]
         return try withLeader(of: partition.index, topic: partition.topic) {

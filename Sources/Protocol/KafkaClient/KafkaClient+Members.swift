@@ -37,10 +37,9 @@ extension BrokerConnection {
 
     /// Describes the controllers at a controller listener, and otherwise the brokers, including fenced ones.
     func cluster() throws(ClientError) -> DescribeClusterResponse {
-        var request = DescribeClusterRequest()
-        request.endpointType = isControllerListener ? 2 : 1
-        request.includeFencedBrokers = !isControllerListener
-        request.includeRegistry = isStrom
+        let request: DescribeClusterRequest = .init(
+            endpointType: isControllerListener ? 2 : 1, includeFencedBrokers: !isControllerListener,
+            includeRegistry: isStrom)
         return try ask(request)
     }
 }

@@ -12,8 +12,7 @@ extension KafkaClient {
     package func mirror(
         _ order: DescribeProducersRequest.Mirror, at broker: Int32
     ) throws(ClientError) -> DescribeProducersResponse.Mirror {
-        var request = DescribeProducersRequest()
-        request.mirror = order
+        let request: DescribeProducersRequest = .init(mirror: order)
         return try using(.broker(broker)) { connection throws(ClientError) in
             let report = try connection.ask(request).mirror
             try check(report.errorCode, "the mirror at broker \(broker)", nil)
@@ -29,19 +28,15 @@ extension KafkaClient {
     package func fetchBatches(
         _ positions: [FetchedBatches.Position], maxBytes: Int, at broker: Int32
     ) throws(ClientError) -> FetchedBatches {
-        var request = FetchRequest()
-        request.maxBytes = Int32(maxBytes)
+        var request: FetchRequest = .init(maxBytes: Int32(maxBytes))
         for position in positions {
             if request.topics.last?.topic != position.partition.topic {
-                var topic = FetchRequest.Topics()
-                topic.topic = position.partition.topic
-                topic.topicId = position.topicID
-                request.topics.append(topic)
+                request.topics.append(
+                    FetchRequest.Topics(topic: position.partition.topic, topicId: position.topicID))
             }
-            var partition = FetchRequest.Topics.Partitions()
-            partition.partition = position.partition.index
-            partition.fetchOffset = position.offset.rawValue
-            partition.partitionMaxBytes = Int32(maxBytes / min(positions.count, 4))
+            let partition: FetchRequest.Topics.Partitions = .init(
+                partition: position.partition.index, fetchOffset: position.offset.rawValue,
+                partitionMaxBytes: Int32(maxBytes / min(positions.count, 4)))
             request.topics[request.topics.count - 1].partitions.append(partition)
         }
         // Fetch versions after 12 name topics only by id, so they cannot be used if an id is unknown.

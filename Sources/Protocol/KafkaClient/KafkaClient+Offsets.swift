@@ -101,13 +101,10 @@ extension KafkaClient {
         request.replicaId = -1
         request.isolationLevel = isolation.rawValue
         request.topics = partitions.byTopic().map { group in
-            var topic = ListOffsetsRequest.Topics()
-            topic.name = group.topic
+            var topic: ListOffsetsRequest.Topics = .init(name: group.topic)
             topic.partitions = group.partitions.map { index in
-                var partition = ListOffsetsRequest.Topics.Partitions()
-                partition.partitionIndex = index
-                partition.timestamp = query.wire.timestamp
-                return partition
+                ListOffsetsRequest.Topics.Partitions(
+                    partitionIndex: index, timestamp: query.wire.timestamp)
             }
             return topic
         }

@@ -23,14 +23,10 @@ extension KafkaClient {
     package func electLeaders(
         of partitions: [PartitionName]?, unclean: Bool
     ) throws(ClientError) -> [PartitionOutcome] {
-        var request = ElectLeadersRequest()
-        request.electionType = unclean ? 1 : 0
-        request.timeoutMs = answerTimeoutMs
+        var request: ElectLeadersRequest = .init(
+            electionType: unclean ? 1 : 0, timeoutMs: answerTimeoutMs)
         request.topicPartitions = partitions?.byTopic().map { group in
-            var topic = ElectLeadersRequest.TopicPartitions()
-            topic.topic = group.topic
-            topic.partitions = group.partitions
-            return topic
+            ElectLeadersRequest.TopicPartitions(topic: group.topic, partitions: group.partitions)
         }
         return try retrying { () throws(ClientError) in
             if unclean { try require(1, of: ElectLeadersRequest.self, api: .electLeaders) }
@@ -50,17 +46,14 @@ extension KafkaClient {
     package func reassign(
         _ replicas: [PartitionName: [Int32]?], keepingReplicationFactor: Bool = false
     ) throws(ClientError) -> [PartitionOutcome] {
-        var request = AlterPartitionReassignmentsRequest()
-        request.timeoutMs = answerTimeoutMs
-        request.allowReplicationFactorChange = !keepingReplicationFactor
+        var request: AlterPartitionReassignmentsRequest = .init(
+            timeoutMs: answerTimeoutMs, allowReplicationFactorChange: !keepingReplicationFactor)
         request.topics = replicas.keys.byTopic().map { group in
-            var topic = AlterPartitionReassignmentsRequest.Topics()
-            topic.name = group.topic
+            var topic: AlterPartitionReassignmentsRequest.Topics = .init(name: group.topic)
             topic.partitions = group.partitions.map { index in
-                var partition = AlterPartitionReassignmentsRequest.Topics.Partitions()
-                partition.partitionIndex = index
-                partition.replicas = replicas[PartitionName(group.topic, index)] ?? nil
-                return partition
+                AlterPartitionReassignmentsRequest.Topics.Partitions(
+                    partitionIndex: index,
+                    replicas: replicas[PartitionName(group.topic, index)] ?? nil)
             }
             return topic
         }
@@ -98,8 +91,7 @@ extension KafkaClient {
     /// The partitions that are moving to other brokers.
     package func reassignments() throws(ClientError) -> [ListPartitionReassignmentsResponse.Topics]
     {
-        var request = ListPartitionReassignmentsRequest()
-        request.timeoutMs = answerTimeoutMs
+        let request: ListPartitionReassignmentsRequest = .init(timeoutMs: answerTimeoutMs)
         return try retrying { () throws(ClientError) in
             let response = try ask(request, of: .controller)
             try check(response.errorCode, "reassignments", response.errorMessage)

@@ -77,19 +77,13 @@ extension KafkaClient {
         _ topic: String, _ parts: [(partition: Int32, byteCount: Int)],
         _ acknowledged: Acknowledgement
     ) -> ProduceRequest {
-        var data = ProduceRequest.TopicData()
-        data.name = topic
+        var data: ProduceRequest.TopicData = .init(name: topic)
         data.partitionData = parts.map { part in
-            var partition = ProduceRequest.TopicData.PartitionData()
-            partition.index = part.partition
-            partition.records = .spliced(byteCount: part.byteCount)
-            return partition
+            ProduceRequest.TopicData.PartitionData(
+                index: part.partition, records: .spliced(byteCount: part.byteCount))
         }
-        var request = ProduceRequest()
-        request.acks = acknowledged.rawValue
-        request.timeoutMs = answerTimeoutMs
-        request.topicData = [data]
-        return request
+        return ProduceRequest(
+            acks: acknowledged.rawValue, timeoutMs: answerTimeoutMs, topicData: [data])
     }
 
     private func offset(
@@ -113,9 +107,8 @@ extension KafkaClient {
     /// - Returns: nil if the broker has none, or none for this client.
     package func producerID() throws(ClientError) -> (id: ProducerID, epoch: ProducerEpoch)? {
         guard try connection().offers(InitProducerIdRequest.self) else { return nil }
-        var request = InitProducerIdRequest()
-        request.transactionalId = nil
-        request.transactionTimeoutMs = Int32.max
+        let request: InitProducerIdRequest = .init(
+            transactionalId: nil, transactionTimeoutMs: Int32.max)
         return try retrying { () throws(ClientError) in
             let response = try ask(request)
             // Kafka before 2.8 needs a permission of its own for this.

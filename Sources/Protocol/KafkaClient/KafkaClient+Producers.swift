@@ -57,17 +57,13 @@ extension KafkaClient {
     ///
     /// It is for transactions that no coordinator will end. The marker is on the disk on return.
     package func abort(_ producer: ActiveProducer) throws(ClientError) {
-        var topic = WriteTxnMarkersRequest.Markers.Topics()
-        topic.name = producer.topic
-        topic.partitionIndexes = [producer.partition]
-        var marker = WriteTxnMarkersRequest.Markers()
-        marker.producerId = producer.id.rawValue
-        marker.producerEpoch = Int16(clamping: producer.epoch)
-        marker.transactionResult = false
-        marker.coordinatorEpoch = max(producer.coordinatorEpoch, 0)
-        marker.topics = [topic]
-        var request = WriteTxnMarkersRequest()
-        request.markers = [marker]
+        let topic: WriteTxnMarkersRequest.Markers.Topics = .init(
+            name: producer.topic, partitionIndexes: [producer.partition])
+        let marker: WriteTxnMarkersRequest.Markers = .init(
+            producerId: producer.id.rawValue, producerEpoch: Int16(clamping: producer.epoch),
+            transactionResult: false, topics: [topic],
+            coordinatorEpoch: max(producer.coordinatorEpoch, 0))
+        let request: WriteTxnMarkersRequest = .init(markers: [marker])
         let subject = "partition \(producer.partition) of \(producer.topic)"
         try withLeader(
             of: producer.partition, topic: producer.topic
@@ -86,10 +82,7 @@ extension DescribeProducersRequest {
     package init(_ partitions: [PartitionName]) {
         self.init()
         topics = partitions.byTopic().map { group in
-            var topic: Topics = Topics()
-            topic.name = group.topic
-            topic.partitionIndexes = group.partitions
-            return topic
+            Topics(name: group.topic, partitionIndexes: group.partitions)
         }
     }
 }

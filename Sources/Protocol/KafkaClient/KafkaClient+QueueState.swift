@@ -16,9 +16,7 @@ extension KafkaClient {
     {
         try retrying { () throws(ClientError) in
             let (id, broker) = try shareCoordinator(of: group, start.place)
-            var request = ReadShareGroupStateRequest()
-            request.groupId = group
-            request.topics = [.init()]
+            var request: ReadShareGroupStateRequest = .init(groupId: group, topics: [.init()])
             request.topics[0].topicId = id
             request.topics[0].partitions = [.init()]
             request.topics[0].partitions[0].partition = start.partition
@@ -69,29 +67,24 @@ extension KafkaClient {
     ) throws(ClientError) {
         try setStartOffsets([partition: Offset(rawValue: state.start)], of: group)
         guard !state.runs.isEmpty else { return }
-        var part = WriteShareGroupStateRequest.Topics.Partitions()
-        part.partition = partition.index
-        part.startOffset = state.start
+        var part: WriteShareGroupStateRequest.Topics.Partitions = .init(
+            partition: partition.index, startOffset: state.start)
         // With -1 the coordinator keeps its epochs.
         part.stateEpoch = -1
         part.leaderEpoch = -1
         part.deliveryCompleteCount = 0
         for run in state.runs {
-            var batch = WriteShareGroupStateRequest.Topics.Partitions.StateBatches()
-            batch.firstOffset = run.first
-            batch.lastOffset = run.last
-            batch.deliveryState = run.state
-            batch.deliveryCount = run.deliveryCount
-            part.stateBatches.append(batch)
+            part.stateBatches.append(
+                WriteShareGroupStateRequest.Topics.Partitions.StateBatches(
+                    firstOffset: run.first, lastOffset: run.last, deliveryState: run.state,
+                    deliveryCount: run.deliveryCount))
             if run.isDone {
                 part.deliveryCompleteCount &+= Int32(clamping: run.last - run.first + 1)
             }
         }
         try retrying { () throws(ClientError) in
             let (id, broker) = try shareCoordinator(of: group, partition)
-            var request = WriteShareGroupStateRequest()
-            request.groupId = group
-            request.topics = [.init()]
+            var request: WriteShareGroupStateRequest = .init(groupId: group, topics: [.init()])
             request.topics[0].topicId = id
             request.topics[0].partitions = [part]
             for told in try ask(request, of: .broker(broker)).results.first?.partitions ?? [] {

@@ -11,11 +11,10 @@ extension KafkaClient {
     package func quorumWithNodes() throws(ClientError) -> (
         quorum: DescribeQuorumResponse.Topics.Partitions, nodes: [DescribeQuorumResponse.Nodes]
     ) {
-        var topic = DescribeQuorumRequest.Topics()
-        topic.topicName = "__cluster_metadata"
-        topic.partitions = [DescribeQuorumRequest.Topics.Partitions()]
-        var request = DescribeQuorumRequest()
-        request.topics = [topic]
+        let topic: DescribeQuorumRequest.Topics = .init(
+            topicName: "__cluster_metadata", partitions: [DescribeQuorumRequest.Topics.Partitions()]
+        )
+        let request: DescribeQuorumRequest = .init(topics: [topic])
         return try retrying { () throws(ClientError) in
             // Any broker forwards this request, whereas the one that the metadata names as controller may be down.
             let response = try ask(request)
@@ -30,8 +29,7 @@ extension KafkaClient {
 
     /// Removes a broker that will not come back from the cluster.
     package func unregister(broker id: Int32) throws(ClientError) {
-        var request = UnregisterBrokerRequest()
-        request.brokerId = id
+        let request: UnregisterBrokerRequest = .init(brokerId: id)
         try retrying { () throws(ClientError) in
             let response = try change(request)
             if response.errorCode == ErrorCode.brokerIdNotRegistered.rawValue, mayBeDone { return }

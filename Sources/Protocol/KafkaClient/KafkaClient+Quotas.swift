@@ -42,14 +42,11 @@ extension KafkaClient {
     package func quotas(
         of parts: [QuotaPart], isExact: Bool = false
     ) throws(ClientError) -> [EntityQuotas] {
-        var request = DescribeClientQuotasRequest()
-        request.strict = isExact
+        var request: DescribeClientQuotasRequest = .init(strict: isExact)
         request.components = parts.map { part in
-            var component = DescribeClientQuotasRequest.Components()
-            component.entityType = part.kind.rawValue
-            component.matchType = part.name == nil ? 1 : 0
-            component.match = part.name
-            return component
+            DescribeClientQuotasRequest.Components(
+                entityType: part.kind.rawValue, matchType: part.name == nil ? 1 : 0,
+                match: part.name)
         }
         let response = try retrying { () throws(ClientError) in
             let response = try ask(request)
@@ -69,8 +66,7 @@ extension KafkaClient {
     package func changeQuotas(
         of entity: [QuotaPart], _ changes: [(key: String, value: Double?)]
     ) throws(ClientError) {
-        var request = AlterClientQuotasRequest()
-        request.entries = [.init(entity, changes)]
+        let request: AlterClientQuotasRequest = .init(entries: [.init(entity, changes)])
         try retrying { () throws(ClientError) in
             for result in try ask(request).entries {
                 try check(result.errorCode, "quotas", result.errorMessage)
@@ -84,17 +80,11 @@ extension AlterClientQuotasRequest.Entries {
     package init(_ parts: [QuotaPart], _ changes: [(key: String, value: Double?)]) {
         self.init()
         entity = parts.map { part in
-            var wire = AlterClientQuotasRequest.Entries.Entity()
-            wire.entityType = part.kind.rawValue
-            wire.entityName = part.name
-            return wire
+            AlterClientQuotasRequest.Entries.Entity(
+                entityType: part.kind.rawValue, entityName: part.name)
         }
         ops = changes.map { key, value in
-            var change = AlterClientQuotasRequest.Entries.Ops()
-            change.key = key
-            change.value = value ?? 0
-            change.remove = value == nil
-            return change
+            AlterClientQuotasRequest.Entries.Ops(key: key, value: value ?? 0, remove: value == nil)
         }
     }
 }

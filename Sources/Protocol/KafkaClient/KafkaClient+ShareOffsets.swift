@@ -27,10 +27,7 @@ extension KafkaClient {
     ) throws(ClientError) -> [DescribeShareGroupOffsetsResponse.Groups] {
         var request = DescribeShareGroupOffsetsRequest()
         request.groups = groups.map { id in
-            var wanted = DescribeShareGroupOffsetsRequest.Groups()
-            wanted.groupId = id
-            wanted.topics = nil
-            return wanted
+            DescribeShareGroupOffsetsRequest.Groups(groupId: id, topics: nil)
         }
         return try ask(request, of: .broker(broker)).groups
     }
@@ -41,16 +38,13 @@ extension KafkaClient {
     package func setStartOffsets(
         _ offsets: [PartitionName: Offset], of group: String
     ) throws(ClientError) {
-        var request = AlterShareGroupOffsetsRequest()
-        request.groupId = group
+        var request: AlterShareGroupOffsetsRequest = .init(groupId: group)
         request.topics = Array(offsets.keys).byTopic().map { name, indexes in
-            var topic = AlterShareGroupOffsetsRequest.Topics()
-            topic.topicName = name
+            var topic: AlterShareGroupOffsetsRequest.Topics = .init(topicName: name)
             topic.partitions = indexes.map { index in
-                var partition = AlterShareGroupOffsetsRequest.Topics.Partitions()
-                partition.partitionIndex = index
-                partition.startOffset = offsets[PartitionName(name, index), default: .zero].rawValue
-                return partition
+                AlterShareGroupOffsetsRequest.Topics.Partitions(
+                    partitionIndex: index,
+                    startOffset: offsets[PartitionName(name, index), default: .zero].rawValue)
             }
             return topic
         }
@@ -75,12 +69,9 @@ extension KafkaClient {
                 .invalidRequest, subject: "group \(group)",
                 message: "the offsets of a share group are deleted for whole topics")
         }
-        var request = DeleteShareGroupOffsetsRequest()
-        request.groupId = group
+        var request: DeleteShareGroupOffsetsRequest = .init(groupId: group)
         request.topics = names.map { name in
-            var topic = DeleteShareGroupOffsetsRequest.Topics()
-            topic.topicName = name
-            return topic
+            DeleteShareGroupOffsetsRequest.Topics(topicName: name)
         }
         try withCoordinator(of: group) { broker throws(ClientError) in
             let response = try change(request, by: .broker(broker))

@@ -40,13 +40,9 @@ extension KafkaClient {
 
     /// Adds partitions to a topic, so that it has `count`.
     package func addPartitions(to name: String, count: Int32) throws(ClientError) {
-        var topic = CreatePartitionsRequest.Topics()
-        topic.name = name
-        topic.count = count
-        topic.assignments = nil
-        var request = CreatePartitionsRequest()
-        request.topics = [topic]
-        request.timeoutMs = answerTimeoutMs
+        let topic: CreatePartitionsRequest.Topics = .init(
+            name: name, count: count, assignments: nil)
+        let request: CreatePartitionsRequest = .init(topics: [topic], timeoutMs: answerTimeoutMs)
         try retrying { () throws(ClientError) in
             for result in try change(request).results {
                 if result.errorCode == ErrorCode.invalidPartitions.rawValue, mayBeDone,
@@ -66,10 +62,8 @@ extension KafkaClient {
         var topic = DeleteTopicsRequest.Topics()
         topic.name = id == nil ? name : nil
         topic.topicId = id ?? .zero
-        var request = DeleteTopicsRequest()
-        request.topics = [topic]
-        request.topicNames = [name]
-        request.timeoutMs = answerTimeoutMs
+        let request: DeleteTopicsRequest = .init(
+            topics: [topic], topicNames: [name], timeoutMs: answerTimeoutMs)
         try retrying { () throws(ClientError) in
             for result in try change(request).responses
             where result.errorCode != ErrorCode.unknownTopicId.rawValue {
@@ -83,12 +77,9 @@ extension KafkaClient {
 
     /// What this client may do with a topic (KIP-430).
     package func operations(onTopic name: String) throws(ClientError) -> [AclOperation] {
-        var topic = MetadataRequest.Topics()
-        topic.name = name
-        var request = MetadataRequest()
-        request.topics = [topic]
-        request.allowAutoTopicCreation = false
-        request.includeTopicAuthorizedOperations = true
+        let topic: MetadataRequest.Topics = .init(name: name)
+        let request: MetadataRequest = .init(
+            topics: [topic], allowAutoTopicCreation: false, includeTopicAuthorizedOperations: true)
         let bits = try ask(request).topics.first?.topicAuthorizedOperations ?? 0
         return AclOperation.allCases.filter { bits >> $0.rawValue & 1 == 1 }
     }
@@ -118,16 +109,10 @@ extension CreateTopicsRequest.Topics {
         self.numPartitions = partitions
         self.replicationFactor = replicas
         self.assignments = assignment.enumerated().map { index, brokers in
-            var partition = CreateTopicsRequest.Topics.Assignments()
-            partition.partitionIndex = Int32(index)
-            partition.brokerIds = brokers
-            return partition
+            CreateTopicsRequest.Topics.Assignments(partitionIndex: Int32(index), brokerIds: brokers)
         }
         self.configs = configs.map { key, value in
-            var config = CreateTopicsRequest.Topics.Configs()
-            config.name = key
-            config.value = value
-            return config
+            CreateTopicsRequest.Topics.Configs(name: key, value: value)
         }
     }
 }

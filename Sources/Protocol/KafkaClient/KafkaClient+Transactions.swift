@@ -47,11 +47,10 @@ extension KafkaClient {
     package func transactions(
         _ filter: TransactionFilter = TransactionFilter(), at brokers: [Int32]? = nil
     ) throws(ClientError) -> [TransactionListing] {
-        var request = ListTransactionsRequest()
-        request.stateFilters = filter.states.map(\.name)
-        request.producerIdFilters = filter.producerIDs.map(\.rawValue)
-        request.durationFilter = filter.longerThanMs ?? -1
-        request.transactionalIdPattern = filter.pattern
+        let request: ListTransactionsRequest = .init(
+            stateFilters: filter.states.map(\.name),
+            producerIdFilters: filter.producerIDs.map(\.rawValue),
+            durationFilter: filter.longerThanMs ?? -1, transactionalIdPattern: filter.pattern)
         let needed: Int16 = filter.pattern != nil ? 2 : filter.longerThanMs != nil ? 1 : 0
         var found: [TransactionListing] = []
         let known = brokers == nil ? try metadata(of: []).brokers.map(\.nodeId) : []
@@ -99,8 +98,7 @@ extension KafkaClient {
     package func describeTransaction(
         _ id: String
     ) throws(ClientError) -> TransactionDescription {
-        var request = DescribeTransactionsRequest()
-        request.transactionalIds = [id]
+        let request: DescribeTransactionsRequest = .init(transactionalIds: [id])
         return try withCoordinator(ofTransaction: id) { broker throws(ClientError) in
             guard let told = try ask(request, of: .broker(broker)).transactionStates.first else {
                 throw .noSuchTransaction(id)
@@ -124,8 +122,7 @@ extension KafkaClient {
     ///
     /// On return the abort is decided, and a new producer may begin.
     package func fence(transactionalID id: String) throws(ClientError) {
-        var request = InitProducerIdRequest()
-        request.transactionalId = id
+        var request: InitProducerIdRequest = .init(transactionalId: id)
         // The timeout does not matter, because nothing is produced with the new epoch.
         request.transactionTimeoutMs = 1
         try withCoordinator(ofTransaction: id) { broker throws(ClientError) in

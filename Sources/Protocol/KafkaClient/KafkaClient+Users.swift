@@ -22,9 +22,7 @@ extension KafkaClient {
     package func users(_ names: [String] = []) throws(ClientError) -> [UserPasswords] {
         var request = DescribeUserScramCredentialsRequest()
         request.users = names.map { name in
-            var user = DescribeUserScramCredentialsRequest.Users()
-            user.name = name
-            return user
+            DescribeUserScramCredentialsRequest.Users(name: name)
         }
         let response = try retrying { () throws(ClientError) in
             let response = try ask(request)
@@ -52,15 +50,12 @@ extension KafkaClient {
         // Kafka allows only one change for each user in a request.
         for mechanism in mechanisms {
             guard let scram = mechanism.scram else { continue }
-            var upsertion = AlterUserScramCredentialsRequest.Upsertions()
-            upsertion.name = user
-            upsertion.mechanism = scram.number
-            upsertion.iterations = Int32(iterations)
-            upsertion.salt = RandomBytes.bytes(24)
+            var upsertion: AlterUserScramCredentialsRequest.Upsertions = .init(
+                name: user, mechanism: scram.number, iterations: Int32(iterations),
+                salt: RandomBytes.bytes(24))
             upsertion.saltedPassword = scram.function.key(
                 of: Array(password.utf8), salt: upsertion.salt, iterations: iterations)
-            var request = AlterUserScramCredentialsRequest()
-            request.upsertions = [upsertion]
+            let request: AlterUserScramCredentialsRequest = .init(upsertions: [upsertion])
             try alter(request, onlyValidating: onlyValidating)
         }
     }
@@ -70,11 +65,9 @@ extension KafkaClient {
         of user: String, for mechanisms: [SaslMechanism], onlyValidating: Bool = false
     ) throws(ClientError) {
         for mechanism in mechanisms {
-            var deletion = AlterUserScramCredentialsRequest.Deletions()
-            deletion.name = user
-            deletion.mechanism = mechanism.scram?.number ?? 0
-            var request = AlterUserScramCredentialsRequest()
-            request.deletions = [deletion]
+            let deletion: AlterUserScramCredentialsRequest.Deletions = .init(
+                name: user, mechanism: mechanism.scram?.number ?? 0)
+            let request: AlterUserScramCredentialsRequest = .init(deletions: [deletion])
             try alter(request, onlyValidating: onlyValidating)
         }
     }

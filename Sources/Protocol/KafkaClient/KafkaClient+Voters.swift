@@ -23,16 +23,11 @@ extension KafkaClient {
     package func addVoter(
         _ voter: MetadataReplica, listener: String, at address: BootstrapAddress, cluster: String
     ) throws(ClientError) {
-        var endpoint = AddRaftVoterRequest.Listeners()
-        endpoint.name = listener
-        endpoint.host = address.host
-        endpoint.port = address.port
-        var request = AddRaftVoterRequest()
-        request.clusterId = cluster
-        request.timeoutMs = answerTimeoutMs
-        request.voterId = voter.node
-        request.voterDirectoryId = voter.directory
-        request.listeners = [endpoint]
+        let endpoint: AddRaftVoterRequest.Listeners = .init(
+            name: listener, host: address.host, port: address.port)
+        let request: AddRaftVoterRequest = .init(
+            clusterId: cluster, timeoutMs: answerTimeoutMs, voterId: voter.node,
+            voterDirectoryId: voter.directory, listeners: [endpoint])
         try retrying { () throws(ClientError) in
             let response = try change(request)
             if response.errorCode == ErrorCode.duplicateVoter.rawValue, mayBeDone { return }
@@ -44,10 +39,8 @@ extension KafkaClient {
     package func removeVoter(
         _ voter: MetadataReplica, cluster: String
     ) throws(ClientError) {
-        var request = RemoveRaftVoterRequest()
-        request.clusterId = cluster
-        request.voterId = voter.node
-        request.voterDirectoryId = voter.directory
+        let request: RemoveRaftVoterRequest = .init(
+            clusterId: cluster, voterId: voter.node, voterDirectoryId: voter.directory)
         try retrying { () throws(ClientError) in
             let response = try change(request)
             if response.errorCode == ErrorCode.voterNotFound.rawValue, mayBeDone { return }

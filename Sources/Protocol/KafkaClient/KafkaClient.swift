@@ -168,14 +168,11 @@ package final class KafkaClient {
     package func metadata(
         of names: [String]?, creating: Bool = false
     ) throws(ClientError) -> MetadataResponse {
-        var request = MetadataRequest()
-        request.allowAutoTopicCreation = creating
-        request.includeLossCounts = true
+        var request: MetadataRequest = .init(
+            allowAutoTopicCreation: creating, includeLossCounts: true)
         request.topics = names.map { names in
             names.map { name in
-                var topic = MetadataRequest.Topics()
-                topic.name = name
-                return topic
+                MetadataRequest.Topics(name: name)
             }
         }
         let response = try ask(request)

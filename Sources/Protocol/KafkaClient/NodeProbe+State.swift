@@ -12,15 +12,13 @@ extension NodeProbe {
 
     /// The brokers and all topics.
     package func metadata() -> MetadataResponse? {
-        var request = MetadataRequest()
-        request.topics = nil
+        let request: MetadataRequest = .init(topics: nil)
         return try? connection.ask(request)
     }
 
     /// Its data directories, with the replicas of all topics, even of those that the client may not describe.
     package func directories(as node: Int32) -> [LogDirectory]? {
-        var request = DescribeLogDirsRequest()
-        request.topics = nil
+        let request: DescribeLogDirsRequest = .init(topics: nil)
         guard let response = try? connection.ask(request), response.errorCode == 0 else {
             return nil
         }
@@ -35,13 +33,10 @@ extension NodeProbe {
 
     /// Its settings with their synonyms, or its refusal.
     package func settings(as node: Int32) -> DescribeConfigsResponse.Results? {
-        var resource = DescribeConfigsRequest.Resources()
-        resource.resourceType = ConfigResource.broker(node).type
-        resource.resourceName = "\(node)"
-        resource.configurationKeys = nil
-        var request = DescribeConfigsRequest()
-        request.resources = [resource]
-        request.includeSynonyms = true
+        let resource: DescribeConfigsRequest.Resources = .init(
+            resourceType: ConfigResource.broker(node).type, resourceName: "\(node)",
+            configurationKeys: nil)
+        let request: DescribeConfigsRequest = .init(resources: [resource], includeSynonyms: true)
         return (try? connection.ask(request))?.results.first
     }
 }

@@ -16,9 +16,8 @@ package struct ProducerTransaction {
     package init(prefix: String, timeoutMs: Int32? = nil, by client: KafkaClient) throws {
         var generator = SystemRandomNumberGenerator()
         let id: String = prefix + Uuid.random(using: &generator).description
-        var request: InitProducerIdRequest = InitProducerIdRequest()
-        request.transactionalId = id
-        request.transactionTimeoutMs = timeoutMs ?? 300_000
+        let request: InitProducerIdRequest = .init(
+            transactionalId: id, transactionTimeoutMs: timeoutMs ?? 300_000)
         let response = try Self.ask(request, about: id, client) { $0.errorCode }
         self.init(id: id, producerID: response.producerId, epoch: response.producerEpoch)
     }
@@ -32,14 +31,11 @@ package struct ProducerTransaction {
 
     /// Tells the coordinator of partitions before they get records.
     package func add(_ partitions: Set<Int32>, of topic: String, by client: KafkaClient) throws {
-        var added = AddPartitionsToTxnRequest.V3AndBelowTopics()
-        added.name = topic
-        added.partitions = partitions.sorted()
-        var request = AddPartitionsToTxnRequest()
-        request.v3AndBelowTransactionalId = id
-        request.v3AndBelowProducerId = producerID
-        request.v3AndBelowProducerEpoch = epoch
-        request.v3AndBelowTopics = [added]
+        let added: AddPartitionsToTxnRequest.V3AndBelowTopics = .init(
+            name: topic, partitions: partitions.sorted())
+        let request: AddPartitionsToTxnRequest = .init(
+            v3AndBelowTransactionalId: id, v3AndBelowProducerId: producerID,
+            v3AndBelowProducerEpoch: epoch, v3AndBelowTopics: [added])
         _ = try Self.ask(request, about: id, client) {
             $0.resultsByTopicV3AndBelow.flatMap(\.resultsByPartition).map(\.partitionErrorCode)
                 .first { $0 != 0 } ?? 0
@@ -61,11 +57,8 @@ package struct ProducerTransaction {
 
     /// Commits it; it must have a partition.
     package func commit(by client: KafkaClient) throws {
-        var request = EndTxnRequest()
-        request.transactionalId = id
-        request.producerId = producerID
-        request.producerEpoch = epoch
-        request.committed = true
+        let request: EndTxnRequest = .init(
+            transactionalId: id, producerId: producerID, producerEpoch: epoch, committed: true)
         _ = try Self.ask(request, about: id, client) { $0.errorCode }
     }
 

@@ -97,9 +97,7 @@ extension WantedKey {
         self.init(shortened: Self.shortened(key))
         self.identity = identity.map(Self.digest) ?? []
         spellings = others.map { other in
-            var encoding = Spellings()
-            encoding.key = Self.shortened(other)
-            return encoding
+            Spellings(key: Self.shortened(other))
         }
     }
 

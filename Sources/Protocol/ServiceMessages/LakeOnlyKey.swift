@@ -23,8 +23,7 @@ extension AskLakeResponse {
     /// Creates a page of keys; the next one begins at `nextOffset`.
     package init(_ keys: [LakeOnlyKey], nextOffset: Int64) {
         self.init()
-        var page: Partitions = Partitions()
-        page.nextOffset = nextOffset
+        var page: Partitions = .init(nextOffset: nextOffset)
         for each in keys {
             page.runs += [each.offset, each.timeMs]
             for bytes in [each.key, each.header] {

@@ -76,8 +76,7 @@ struct JoinChecks {
             return error.message
         }
         // This node does not answer Metadata yet, so any answer comes from a different broker.
-        var request = MetadataRequest()
-        request.topics = []
+        let request: MetadataRequest = .init(topics: [])
         let answer = try? QuorumDiscovery.connection(to: address, access)?.ask(request)
         return answer?.clusterId.map { id in
             id == clusterID

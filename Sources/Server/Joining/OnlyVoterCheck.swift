@@ -15,10 +15,9 @@ enum OnlyVoterCheck {
             let address = ClusterNodes.addressOfOnlyVoter(on: directory.disk)
         else { return }
         let properties = directory.log.properties
-        var request = ApiVersionsRequest()
-        request.clientSoftwareName = "strom"
-        request.clientSoftwareVersion = Version.number
-        request.senderClusterId = properties.clusterID
+        let request: ApiVersionsRequest = .init(
+            clientSoftwareName: "strom", clientSoftwareVersion: Version.number,
+            senderClusterId: properties.clusterID)
         guard
             let answer = startup.host.ask(request, at: address, startup.configuration.quorumAccess),
             answer.nodeId == properties.nodeID, !answer.isOtherCluster

@@ -65,11 +65,10 @@ package struct QuorumDiscovery: Equatable {
 
     /// Asks a node who leads the quorum; nil if it does not run, or nobody leads.
     package static func leader(at address: QuorumConfiguration.Address) -> Int32? {
-        var topic = DescribeQuorumRequest.Topics()
-        topic.topicName = "__cluster_metadata"
-        topic.partitions = [DescribeQuorumRequest.Topics.Partitions()]
-        var request = DescribeQuorumRequest()
-        request.topics = [topic]
+        let topic: DescribeQuorumRequest.Topics = .init(
+            topicName: "__cluster_metadata", partitions: [DescribeQuorumRequest.Topics.Partitions()]
+        )
+        let request: DescribeQuorumRequest = .init(topics: [topic])
         let answer = try? connection(to: address, NodeAccess())?.ask(request)
         guard let partition = answer?.topics.first?.partitions.first, partition.errorCode == 0,
             partition.leaderId >= 0
@@ -101,8 +100,7 @@ package struct QuorumDiscovery: Equatable {
         at address: QuorumConfiguration.Address, _ access: NodeAccess, _ host: any NodeHost
     ) -> String? {
         for endpointType: Int8 in [2, 1] {
-            var request = DescribeClusterRequest()
-            request.endpointType = endpointType
+            let request: DescribeClusterRequest = .init(endpointType: endpointType)
             guard let answer = host.ask(request, at: address, access) else { return nil }
             if answer.errorCode == 0 { return answer.clusterId }
         }

@@ -58,9 +58,7 @@ struct BalanceStatus: Sendable {
 
     /// Builds the response; with `includesPlan` it lists the planned moves that are not finished.
     func response(includesPlan: Bool, in image: MetadataImage) -> DescribeBalanceResponse {
-        var response = DescribeBalanceResponse()
-        response.state = state.rawValue
-        response.detail = detail
+        var response: DescribeBalanceResponse = .init(state: state.rawValue, detail: detail)
         guard includesPlan, let plan, brokers == image.liveBrokers.map(\.id) else {
             return response
         }
@@ -70,13 +68,10 @@ struct BalanceStatus: Sendable {
                 !image.definition(of: move.topic).isPinned,
                 partition.staying == (partition.removing.isEmpty ? move.from : move.to)
             else { continue }
-            var step = DescribeBalanceResponse.Steps()
-            step.topicId = move.key.topic
-            step.partition = move.key.partition
-            step.sizeBytes = move.bytes
-            step.replicas = move.from
-            step.newReplicas = move.to
-            response.steps.append(step)
+            response.steps.append(
+                DescribeBalanceResponse.Steps(
+                    topicId: move.key.topic, partition: move.key.partition, replicas: move.from,
+                    newReplicas: move.to, sizeBytes: move.bytes))
         }
         return response
     }

@@ -37,9 +37,8 @@ final class LoadReporter: Sendable {
         guard elapsedMs >= settings.intervalMs else { return }
         var known: [PartitionKey: Known] = [:]
         let replicas = broker.replicas.all.map { replica in
-            var entry = ReportLoadRequest.Replicas()
-            entry.topicId = replica.topicID
-            entry.partition = replica.partition.partition.rawValue
+            var entry: ReportLoadRequest.Replicas = .init(
+                topicId: replica.topicID, partition: replica.partition.partition.rawValue)
             let key = PartitionKey(topic: entry.topicId, partition: entry.partition)
             let status = replica.status
             let before = last.replicas[key] ?? Known()
@@ -57,9 +56,8 @@ final class LoadReporter: Sendable {
             return entry
         }
         state.withLock { [known] in $0 = (now, known) }
-        var head = ReportLoadRequest()
-        head.brokerId = broker.nodeID
-        head.brokerEpoch = broker.image.brokers[broker.nodeID]?.epoch ?? -1
+        var head: ReportLoadRequest = .init(
+            brokerId: broker.nodeID, brokerEpoch: broker.image.brokers[broker.nodeID]?.epoch ?? -1)
         let spaces = broker.partitionSpaces
         head.capacityBytes = spaces.reduce(0) { $0 + min($1.total, .max - $0) }
         // A new replica may be placed in any directory that is not cordoned, so the one with the least room counts.

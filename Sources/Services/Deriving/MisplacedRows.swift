@@ -183,10 +183,9 @@ package final class MisplacedRows: MisplacedRowFinder {
         else {
             return done(.success(([], range.upperBound)))
         }
-        var asked: AskLakeRequest.Partitions = AskLakeRequest.Partitions()
-        asked.index = replica.key.partition
-        asked.nextOffset = range.lowerBound.rawValue
-        asked.endOffset = range.upperBound.rawValue
+        let asked: AskLakeRequest.Partitions = .init(
+            index: replica.key.partition, nextOffset: range.lowerBound.rawValue,
+            endOffset: range.upperBound.rawValue)
         var request: AskLakeRequest = AskLakeRequest(
             .retiredKeys, table: replica.partition.topic, timeoutMs: 30_000)
         request.partitions = [asked]

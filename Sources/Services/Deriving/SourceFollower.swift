@@ -94,12 +94,10 @@ final class SourceFollower {
                     ?? DerivedLog(replica, ends)
             else { return nil }
             logs[partition.index] = log
-            var report: Report = Report()
-            report.index = partition.index
-            report.leaderEpoch = ends.epoch.rawValue
-            report.committedEnd = ends.highWatermark.rawValue
-            report.sourceEpoch = partition.source.leaderEpoch.rawValue
-            report.sourceEnd = -1
+            var report: Report = .init(
+                index: partition.index, leaderEpoch: ends.epoch.rawValue,
+                committedEnd: ends.highWatermark.rawValue,
+                sourceEpoch: partition.source.leaderEpoch.rawValue, sourceEnd: -1)
             // A child's files may be those of an earlier one, if this broker was away when that was given up.
             let born: Int32? = ends.scaling?.firstEpoch(of: partition.index)
             report.isStopped = ends.firstEpoch?.rawValue ?? .max < born ?? 0
@@ -140,19 +138,16 @@ final class SourceFollower {
     private func read(for turns: [Turn], of derivation: Derivation) async throws
         -> [ReadSourceResponse.Partitions]?
     {
-        var request: ReadSourceRequest = ReadSourceRequest()
-        request.topicId = derivation.source.id
-        request.firstEpoch = derivation.firstEpoch
+        var request: ReadSourceRequest = .init(
+            topicId: derivation.source.id, firstEpoch: derivation.firstEpoch)
         let isComplete: Bool = derivation.attempt == nil && turns.count == sourceEnds.count
         request.maxWaitMs = isComplete ? Self.waitMs.merging : Self.waitMs.copying
         request.partitions = turns.map { turn in
-            var asked: ReadSourceRequest.Partitions = ReadSourceRequest.Partitions()
-            asked.index = turn.partition.sourceIndex
-            asked.leaderEpoch = turn.report.sourceEpoch
-            asked.offset = min(turn.log.end, turn.log.check?.next ?? turn.log.end).rawValue
-            asked.committedEnd = turn.report.committedEnd
-            asked.rowBytes = Int32(clamping: turn.log.rowBytes)
-            return asked
+            ReadSourceRequest.Partitions(
+                index: turn.partition.sourceIndex, leaderEpoch: turn.report.sourceEpoch,
+                offset: min(turn.log.end, turn.log.check?.next ?? turn.log.end).rawValue,
+                committedEnd: turn.report.committedEnd, rowBytes: Int32(clamping: turn.log.rowBytes)
+            )
         }
         let response: ReadSourceResponse? =
             if link.broker == runner.broker.nodeID {

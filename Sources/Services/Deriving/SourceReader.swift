@@ -63,8 +63,7 @@ struct SourceReader {
     }
 
     private func read(_ replica: Replica?, for asked: Asked, maxBytes: Int) -> Answer {
-        var answer: Answer = Answer()
-        answer.nextOffset = asked.offset
+        var answer: Answer = .init(nextOffset: asked.offset)
         guard let replica, let ends = replica.leaderEnds, ends.epoch.rawValue == asked.leaderEpoch,
             request.firstEpoch < 0
                 ? !ends.isPaused

@@ -69,9 +69,7 @@ final class DisklessLeader: @unchecked Sendable {
             beginProbe(after: Outage(since: now), hasFailed: isStoreKnown)
         }
         follow(image)
-        var report: AlterWalRequest = AlterWalRequest()
-        report.brokerId = own.id
-        report.brokerEpoch = own.epoch
+        var report: AlterWalRequest = .init(brokerId: own.id, brokerEpoch: own.epoch)
         if let writer, let wal {
             writer.isStoreKnown = isStoreKnown
             writer.proceed()

@@ -39,10 +39,8 @@ final class FollowerHolds: Sendable {
             return true
         }
         guard isDue else { return }
-        var request: LookUpKeysRequest = LookUpKeysRequest()
-        request.topic = topic.name
-        request.partitions = [key.partition]
-        request.followerOffset = offset.rawValue
+        let request: LookUpKeysRequest = .init(
+            topic: topic.name, partitions: [key.partition], followerOffset: offset.rawValue)
         broker.askBroker(partition.leader, request, over: .decisions, timeoutMs: Self.holdMs) { _ in
         }
     }

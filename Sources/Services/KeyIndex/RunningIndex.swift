@@ -97,9 +97,9 @@ final class RunningIndex: Sendable {
             return true
         }
         guard hasRoom else {
-            var refusal = LookUpKeysResponse()
-            refusal.errorCode = ErrorCode.requestTimedOut.rawValue
-            refusal.errorMessage = "too many lookups wait"
+            let refusal: LookUpKeysResponse = .init(
+                errorCode: ErrorCode.requestTimedOut.rawValue, errorMessage: "too many lookups wait"
+            )
             return done(refusal)
         }
         let time = readers.next(request.waitMs)

@@ -203,8 +203,7 @@ final class Lake: Sendable {
                 done(try await OffsetListing(request, in: self).run(since: start))
             }
         default:
-            var response = AskLakeResponse()
-            response.clockMs = broker.wallTime.rawValue
+            var response: AskLakeResponse = .init(clockMs: broker.wallTime.rawValue)
             response.partitions = request.partitions.map { asked in
                 do throws(LakeError) {
                     return try CommittedRecords(resuming: asked, of: request.topicId, on: broker)

@@ -102,9 +102,7 @@ package final class LakeService: Service {
         var request = AskLakeRequest(.flush, table: topic, timeoutMs: milliseconds)
         request.awaitsDefaults = awaitsDefaults
         request.partitions = ends.sorted { $0.key < $1.key }.map { index, end in
-            var goal: AskLakeRequest.Partitions = AskLakeRequest.Partitions()
-            (goal.index, goal.endOffset) = (index, end)
-            return goal
+            AskLakeRequest.Partitions(index: index, endOffset: end)
         }
         answer(request, on: broker) { done($0.fault) }
     }

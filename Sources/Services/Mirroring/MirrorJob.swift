@@ -45,9 +45,7 @@ final class MirrorJob: Sendable {
             state.expiry = now.advanced(byMilliseconds: Int64(assignment.leaseMs))
             let topics = Set(assignment.topics.map(\.topicId))
             state.entries = state.entries.filter { topics.contains($0.key.topic) }
-            var report = Report()
-            report.id = assignment.id
-            report.partitions = Array(state.entries.values)
+            var report: Report = .init(id: assignment.id, partitions: Array(state.entries.values))
             swap(&report.byteCount, &state.byteCount)
             return report
         }
@@ -62,12 +60,9 @@ final class MirrorJob: Sendable {
 
     /// Notes how far a partition is committed here, and where it ends in the other cluster.
     func note(_ key: PartitionKey, copied: Offset, of end: Offset?, failure: String?) {
-        var entry = Report.Partitions()
-        entry.topicId = key.topic
-        entry.partitionIndex = key.partition
-        entry.copiedOffset = copied.rawValue
-        entry.sourceEndOffset = end?.rawValue ?? -1
-        entry.errorMessage = failure
+        let entry: Report.Partitions = .init(
+            topicId: key.topic, partitionIndex: key.partition, copiedOffset: copied.rawValue,
+            sourceEndOffset: end?.rawValue ?? -1, errorMessage: failure)
         state.withLock { $0.entries[key] = entry }
     }
 

@@ -33,10 +33,7 @@ extension MirrorSource {
             if case .sent(let keytab) = newValue?.kerberos?.keys { password = Base64.text(keytab) }
             let service = newValue?.kerberos.map { ["service": $0.service] }
             extensions = (service ?? newValue?.extensions ?? [:]).map { name, value in
-                var entry = Extensions()
-                entry.name = name
-                entry.value = value
-                return entry
+                Extensions(name: name, value: value)
             }
         }
     }
@@ -52,9 +49,7 @@ extension MirrorSource {
         tls.key = try configuration.key?.bytes() ?? []
         tls.certificates = try configuration.certificates?.bytes() ?? []
         tls.trusted = try configuration.trusted.map { source throws(TLSError) in
-            var entry = Tls.Trusted()
-            entry.content = try source.bytes()
-            return entry
+            Tls.Trusted(content: try source.bytes())
         }
     }
 

@@ -198,8 +198,7 @@ package final class RelayLinks: Sendable {
         peers.wake(at: context.clock().advanced(byMilliseconds: roundMs))
         for number in lines { closeLine(number, forGood: false) }
         context.alerts.set(broken.map(alert), of: .brokenLink, log: context.log)
-        var probe: RelayRequest = RelayRequest()
-        (probe.prober, probe.unreachable) = (nodeID, broken)
+        let probe: RelayRequest = .init(prober: nodeID, unreachable: broken)
         for id in due {
             peers.send(
                 probe, over: ConnectionKey(to: .node(id), for: .relay(0)),

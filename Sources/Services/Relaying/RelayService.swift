@@ -94,10 +94,8 @@ package final class RelayService: Service {
 
     /// Returns what a target says of itself to a relay that has this epoch here.
     package func state(granting epoch: Int32) -> RelayResponse {
-        var response: RelayResponse = RelayResponse()
-        response.epoch = epoch
-        response.wantsPlainBytes = parts.withLock { $0 }?.store.isFailing ?? false
-        return response
+        RelayResponse(
+            epoch: epoch, wantsPlainBytes: parts.withLock { $0 }?.store.isFailing ?? false)
     }
 
     package func imageChanged(on broker: BrokerCore) { links.follow(broker.image, on: broker) }

@@ -91,17 +91,12 @@ extension Change {
         asked.segments = request.segments
         asked.body = request.body
         asked.query = request.query.map { name, value in
-            var entry = AskRegistryRequest.Query()
-            entry.name = name
-            entry.value = value
-            return entry
+            AskRegistryRequest.Query(name: name, value: value)
         }
         asked.rights = permissions.map { permission, isGranted in
-            var entry = AskRegistryRequest.Rights()
-            entry.operation = permission.operation.rawValue
-            entry.topic = permission.topic
-            entry.isGranted = isGranted
-            return entry
+            AskRegistryRequest.Rights(
+                operation: permission.operation.rawValue, topic: permission.topic,
+                isGranted: isGranted)
         }
         return asked
     }
@@ -127,10 +122,8 @@ extension Change.Outcome {
             response.body = answer.body
         case .needs(let permissions):
             response.rights = permissions.map { permission in
-                var entry = AskRegistryResponse.Rights()
-                entry.operation = permission.operation.rawValue
-                entry.topic = permission.topic
-                return entry
+                AskRegistryResponse.Rights(
+                    operation: permission.operation.rawValue, topic: permission.topic)
             }
         case .notLeader: return AskRegistryResponse(refusing: .notLeaderOrFollower)
         case .unknown: return AskRegistryResponse(refusing: .requestTimedOut)

@@ -43,9 +43,7 @@ enum OtherRegistries {
             let partition = try broker.groups.partition(of: group, in: broker.image)
             let classic = try partition.classicGroup(group)?.members.count ?? 0
             let consumers = try partition.consumerGroup(group)?.members.count ?? 0
-            var response = AskRegistryResponse()
-            response.hasMembers = classic + consumers > 0
-            return response
+            return AskRegistryResponse(hasMembers: classic + consumers > 0)
         } catch {
             return AskRegistryResponse(refusing: .coordinatorNotAvailable)
         }

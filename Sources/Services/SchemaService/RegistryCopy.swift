@@ -146,11 +146,9 @@ final class RegistryCopy: Sendable {
             $0.revision += 1
             $0.lastSchemaOffset = -1
         }
-        var position = LogPosition()
-        position.topicId = page.topicId
-        position.lastEpoch = LeaderEpoch.none.rawValue
-        position.startOffset = page.startOffset
-        position.nextOffset = page.startOffset
+        let position: LogPosition = .init(
+            topicId: page.topicId, startOffset: page.startOffset, nextOffset: page.startOffset,
+            lastEpoch: LeaderEpoch.none.rawValue)
         contents = Contents(
             registry: Registry(clusterID: clusterID, cache: cache), position: position,
             changes: contents.changes)

@@ -144,10 +144,10 @@ final class RunningRegistry: Sendable {
         runner.run { [runner] in
             do throws(RegistryFailure) {
                 guard let log = SchemasLog(on: runner.broker) else { throw .noLeader }
-                var response = AskRegistryResponse()
-                response.page = try log.page(
-                    after: request.position,
-                    leadingSince: LeaderEpoch(rawValue: request.leaderEpoch))
+                let response: AskRegistryResponse = .init(
+                    page: try log.page(
+                        after: request.position,
+                        leadingSince: LeaderEpoch(rawValue: request.leaderEpoch)))
                 done(response)
             } catch {
                 done(

@@ -93,12 +93,10 @@ struct SchemasLog {
     {
         if let error = result.error { throw RegistryFailure(error) }
         if result.awaitsTier { throw RegistryFailure(.awaitsTier) }
-        var page = LogPage()
-        page.topicId = topicID
-        page.isFirst = isFirst
-        page.startOffset = result.logStartOffset.rawValue
-        page.purgeEnd = purged.rawValue
-        page.committedEnd = result.highWatermark.rawValue
+        var page: LogPage = .init(
+            topicId: topicID, startOffset: result.logStartOffset.rawValue,
+            purgeEnd: purged.rawValue, isFirst: isFirst, committedEnd: result.highWatermark.rawValue
+        )
         do throws(ReadError) {
             page.batches = try CommittedPage(result).bytes
         } catch {

@@ -27,14 +27,12 @@ final class PointerRequests: Sendable {
         _ proposal: TierCopying.Proposal, of replica: Replica, from broker: BrokerCore,
         now: Timestamp
     ) {
-        var partition = AlterPartitionRequest.Topics.Partitions()
-        partition.partitionIndex = replica.partition.partition.rawValue
-        partition.leaderEpoch = proposal.leaderEpoch.rawValue
-        partition.partitionEpoch = replica.partitionEpoch
-        partition.tierPointer = proposal.pointer?.bytes ?? []
-        var topic = AlterPartitionRequest.Topics()
-        topic.topicId = replica.topicID
-        topic.partitions = [partition]
+        let partition: AlterPartitionRequest.Topics.Partitions = .init(
+            partitionIndex: replica.partition.partition.rawValue,
+            leaderEpoch: proposal.leaderEpoch.rawValue, partitionEpoch: replica.partitionEpoch,
+            tierPointer: proposal.pointer?.bytes ?? [])
+        let topic: AlterPartitionRequest.Topics = .init(
+            topicId: replica.topicID, partitions: [partition])
         let isUnderWay: Bool = state.withLock { [topic] state in
             state.waiting[PartitionKey(replica)] = topic
             return exchange(&state.isUnderWay, with: true)
@@ -43,9 +41,8 @@ final class PointerRequests: Sendable {
     }
 
     private func sendWaiting(from broker: BrokerCore, now: Timestamp?) {
-        var request: AlterPartitionRequest = AlterPartitionRequest()
-        request.brokerId = broker.nodeID
-        request.brokerEpoch = broker.epoch
+        var request: AlterPartitionRequest = .init(
+            brokerId: broker.nodeID, brokerEpoch: broker.epoch)
         while true {
             request.topics = state.withLock { state in
                 state.isUnderWay = !state.waiting.isEmpty

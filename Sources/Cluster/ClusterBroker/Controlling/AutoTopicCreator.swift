@@ -245,21 +245,14 @@ extension CreateTopicsRequest {
     }
 
     private static func entry(_ topic: NewTopic) -> Topics {
-        var entry = Topics()
-        entry.name = topic.name
-        entry.numPartitions = topic.partitionCount
-        entry.replicationFactor = topic.replicationFactor
+        var entry: Topics = .init(
+            name: topic.name, numPartitions: topic.partitionCount,
+            replicationFactor: topic.replicationFactor)
         entry.assignments = topic.assignments.map { partition, brokers in
-            var assignment = Topics.Assignments()
-            assignment.partitionIndex = partition
-            assignment.brokerIds = brokers
-            return assignment
+            Topics.Assignments(partitionIndex: partition, brokerIds: brokers)
         }
         entry.configs = topic.configs.map { name, value in
-            var config = Topics.Configs()
-            config.name = name
-            config.value = value
-            return config
+            Topics.Configs(name: name, value: value)
         }
         return entry
     }

@@ -108,11 +108,9 @@ package final class RequestForwarder: Sendable {
 extension EnvelopeRequest {
     fileprivate init(_ request: RequestForwarder.ForwardedRequest) {
         self.init()
-        var principal = DefaultPrincipalData()
-        principal.type = request.principal.type
-        principal.name = request.principal.name
-        principal.groups = request.principal.groups.encoded
-        principal.tokenAuthenticated = request.usesToken
+        let principal: DefaultPrincipalData = .init(
+            type: request.principal.type, name: request.principal.name,
+            tokenAuthenticated: request.usesToken, groups: request.principal.groups.encoded)
         var writer = ByteWriter(capacity: 64)
         writer.write(0 as Int16)
         principal.encode(to: &writer, version: 0)

@@ -78,15 +78,12 @@ extension BrokerCore {
             _ = try? controller.record(report, of: topic, now: wallTime)
             return
         }
-        var change = IncrementalAlterConfigsRequest.Resources.Configs()
-        change.name = report.config.name
-        change.value = report.config.value
-        var resource = IncrementalAlterConfigsRequest.Resources()
-        resource.resourceType = ConfigResource.topic(topic).kind.rawValue
-        resource.resourceName = topic
-        resource.configs = [change]
-        var request: IncrementalAlterConfigsRequest = IncrementalAlterConfigsRequest()
-        request.resources = [resource]
+        let change: IncrementalAlterConfigsRequest.Resources.Configs = .init(
+            name: report.config.name, value: report.config.value)
+        let resource: IncrementalAlterConfigsRequest.Resources = .init(
+            resourceType: ConfigResource.topic(topic).kind.rawValue, resourceName: topic,
+            configs: [change])
+        let request: IncrementalAlterConfigsRequest = .init(resources: [resource])
         askController(request) { _ in }
     }
 }

@@ -81,9 +81,7 @@ extension WriteTxnMarkersRequest.Markers {
     /// Adds a partition; those of a topic come one after the other.
     fileprivate mutating func add(_ partition: TopicPartition) {
         if topics.last?.name != partition.topic {
-            var topic = Topics()
-            topic.name = partition.topic
-            topics.append(topic)
+            topics.append(Topics(name: partition.topic))
         }
         topics[topics.count - 1].partitionIndexes.append(partition.partition.rawValue)
     }

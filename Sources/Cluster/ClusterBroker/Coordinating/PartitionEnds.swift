@@ -105,13 +105,11 @@ struct PartitionEnds: Sendable {
         _ partitions: Set<TopicPartition>, at times: [TopicPartition: Int64], _ leader: Int32,
         then: @escaping @Sendable ([TopicPartition: Int64]) -> Void
     ) {
-        var request = ListOffsetsRequest()
-        request.replicaId = -1
+        var request: ListOffsetsRequest = .init(replicaId: -1)
         request.topics = partitions.sorted().map { each in
             var topic = ListOffsetsRequest.Topics()
-            var asked = ListOffsetsRequest.Topics.Partitions()
-            asked.partitionIndex = each.partition.rawValue
-            asked.timestamp = times[each] ?? -1
+            let asked: ListOffsetsRequest.Topics.Partitions = .init(
+                partitionIndex: each.partition.rawValue, timestamp: times[each] ?? -1)
             topic.name = each.topic
             topic.partitions = [asked]
             return topic

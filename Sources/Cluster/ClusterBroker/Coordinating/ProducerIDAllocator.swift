@@ -53,9 +53,8 @@ package final class ProducerIDAllocator: Sendable {
 
     /// Gets the next block of producer ids.
     private func requestProducerIDs() {
-        var request = AllocateProducerIdsRequest()
-        request.brokerId = core.nodeID
-        request.brokerEpoch = core.epoch
+        let request: AllocateProducerIdsRequest = .init(
+            brokerId: core.nodeID, brokerEpoch: core.epoch)
         core.member.ask(request, of: core.quorum) { [weak self] result in
             let response = try? result.get()
             // The controller answers when the block is committed.

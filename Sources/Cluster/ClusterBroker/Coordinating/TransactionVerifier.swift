@@ -72,17 +72,12 @@ extension AddPartitionsToTxnRequest {
         verifyOnly: Bool
     ) {
         self.init()
-        var transaction = Transactions()
-        transaction.transactionalId = transactionalID
-        transaction.producerId = producer.id.rawValue
-        transaction.producerEpoch = producer.epoch.rawValue
-        transaction.verifyOnly = verifyOnly
+        var transaction: Transactions = .init(
+            transactionalId: transactionalID, producerId: producer.id.rawValue,
+            producerEpoch: producer.epoch.rawValue, verifyOnly: verifyOnly)
         let topics = Dictionary(grouping: partitions, by: \.topic)
         transaction.topics = topics.map { name, partitions in
-            var topic = Transactions.Topics()
-            topic.name = name
-            topic.partitions = partitions.map(\.partition.rawValue)
-            return topic
+            Transactions.Topics(name: name, partitions: partitions.map(\.partition.rawValue))
         }
         transactions = [transaction]
     }

@@ -34,20 +34,14 @@ struct DirectoryAssignments {
             ($0.key.topic, $0.key.partition) < ($1.key.topic, $1.key.partition)
         }
         .prefix(Self.maxInRequest)
-        var request = AssignReplicasToDirsRequest()
-        request.brokerId = node
-        request.brokerEpoch = epoch
+        var request: AssignReplicasToDirsRequest = .init(brokerId: node, brokerEpoch: epoch)
         request.directories = Set(some.map(\.value)).sorted().map { id in
-            var directory = Directories()
-            directory.id = id
+            var directory: Directories = .init(id: id)
             for (key, _) in some.filter({ $0.value == id }) {
                 if directory.topics.last?.topicId != key.topic {
-                    var topic = Directories.Topics()
-                    topic.topicId = key.topic
-                    directory.topics.append(topic)
+                    directory.topics.append(Directories.Topics(topicId: key.topic))
                 }
-                var partition = Directories.Topics.Partitions()
-                partition.partitionIndex = key.partition
+                let partition: Directories.Topics.Partitions = .init(partitionIndex: key.partition)
                 directory.topics[directory.topics.count - 1].partitions.append(partition)
             }
             return directory

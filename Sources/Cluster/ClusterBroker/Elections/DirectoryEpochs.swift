@@ -118,12 +118,11 @@ extension DirectoryEpochs {
         let progress: Int64 = broker.replicas.inUse.reduce(0) { sum, replica in
             sum &+ (replica.checkpointRow?.highWatermark.rawValue ?? 0)
         }
-        var request: AssignReplicasToDirsRequest = AssignReplicasToDirsRequest()
-        request.brokerId = broker.nodeID
-        request.brokerEpoch = service.epoch
-        request.storedOffset = broker.member.directoryEpochs.store(
-            image.offset.rawValue, after: progress, at: round.now,
-            pauseMs: pausePerBrokerMs * Int64(image.brokers.count))
+        let request: AssignReplicasToDirsRequest = .init(
+            brokerId: broker.nodeID, brokerEpoch: service.epoch,
+            storedOffset: broker.member.directoryEpochs.store(
+                image.offset.rawValue, after: progress, at: round.now,
+                pauseMs: pausePerBrokerMs * Int64(image.brokers.count)))
         // What is refused or lost is repeated in the next round.
         guard request.storedOffset > max(service.storedOffset, service.epoch) else { return }
         guard broker.controller.isActive else { return broker.askController(request) { _ in } }

@@ -55,10 +55,9 @@ final class ElectionReporter: Sendable {
         let reports =
             due.leaderless.compactMap { core.replica(of: $0.topic, $0.partition)?.leaderlessReport }
             + due.refusals.values.map(\.report) + due.ahead.values
-        var request = AssignReplicasToDirsRequest()
-        request.brokerId = core.nodeID
-        request.brokerEpoch = own.epoch
-        request.logs = reports.sorted { $0.partition < $1.partition }.map { .init($0) }
+        let request: AssignReplicasToDirsRequest = .init(
+            brokerId: core.nodeID, brokerEpoch: own.epoch,
+            logs: reports.sorted { $0.partition < $1.partition }.map { .init($0) })
         send(request)
     }
 

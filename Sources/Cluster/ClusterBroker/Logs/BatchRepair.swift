@@ -101,13 +101,12 @@ extension FetchRequest {
     fileprivate init(oneBatchOf replica: Replica, at offset: Offset) {
         self.init()
         maxBytes = 1
-        var topic = Topics()
-        topic.topicId = replica.topicID
-        var partition = Topics.Partitions()
-        partition.partition = replica.partition.partition.rawValue
-        partition.fetchOffset = offset.rawValue
-        partition.partitionMaxBytes = 1
-        topic.partitions = [partition]
+        var topic: Topics = .init(topicId: replica.topicID)
+        topic.partitions = [
+            Topics.Partitions(
+                partition: replica.partition.partition.rawValue, fetchOffset: offset.rawValue,
+                partitionMaxBytes: 1)
+        ]
         topics = [topic]
     }
 }

@@ -211,12 +211,9 @@ final class ClusterMember: Sendable {
 
     private func heartbeat(epoch: Int64, _ report: DiskReport) -> BrokerHeartbeatRequest {
         let (offset, offline) = state.withLock { ($0.metadata.offset, $0.offline) }
-        var heartbeat = BrokerHeartbeatRequest()
-        heartbeat.brokerId = registration.id
-        heartbeat.brokerEpoch = epoch
-        heartbeat.currentMetadataOffset = offset.rawValue
-        heartbeat.offlineLogDirs = offline
-        heartbeat.cordonedLogDirs = state.withLock { $0.cordoned }
+        var heartbeat: BrokerHeartbeatRequest = .init(
+            brokerId: registration.id, brokerEpoch: epoch, currentMetadataOffset: offset.rawValue,
+            offlineLogDirs: offline, cordonedLogDirs: state.withLock { $0.cordoned })
         report.write(to: &heartbeat)
         return heartbeat
     }
@@ -462,10 +459,7 @@ extension BrokerRegistrationRequest {
         settings = registration.settings.lines
         logDirs = registration.directories
         storedEpochs = registration.storedEpochs.map { stored in
-            var entry = StoredEpochs()
-            entry.ids = stored.ids
-            entry.brokerEpoch = stored.brokerEpoch
-            return entry
+            StoredEpochs(ids: stored.ids, brokerEpoch: stored.brokerEpoch)
         }
         listeners = registration.endpoints.map(Listeners.init)
     }

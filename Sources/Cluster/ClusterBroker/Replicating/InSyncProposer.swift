@@ -166,20 +166,16 @@ extension AlterPartitionRequest {
         brokerEpoch = epoch
         for (replica, proposal) in proposals {
             if topics.last?.topicId != replica.topicID {
-                var topic = Topics()
-                topic.topicId = replica.topicID
-                topics.append(topic)
+                topics.append(Topics(topicId: replica.topicID))
             }
-            var partition = Topics.Partitions()
-            partition.partitionIndex = replica.partition.partition.rawValue
-            partition.leaderEpoch = proposal.leaderEpoch.rawValue
-            partition.partitionEpoch = proposal.partitionEpoch
-            partition.leaderRecoveryState = proposal.recoveryState
+            var partition: Topics.Partitions = .init(
+                partitionIndex: replica.partition.partition.rawValue,
+                leaderEpoch: proposal.leaderEpoch.rawValue,
+                leaderRecoveryState: proposal.recoveryState, partitionEpoch: proposal.partitionEpoch
+            )
             partition.newIsrWithEpochs = proposal.members.map { id, memberEpoch in
-                var member = Topics.Partitions.NewIsrWithEpochs()
-                member.brokerId = id
-                member.brokerEpoch = id == broker ? epoch : memberEpoch
-                return member
+                Topics.Partitions.NewIsrWithEpochs(
+                    brokerId: id, brokerEpoch: id == broker ? epoch : memberEpoch)
             }
             topics[topics.count - 1].partitions.append(partition)
         }

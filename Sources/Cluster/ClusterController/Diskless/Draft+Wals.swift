@@ -83,8 +83,7 @@ extension Draft {
         guard image.wals.values.contains(where: { $0.seal != nil }) else { return }
         let needed: [Uuid: Int64] = image.firstNeededObjects
         for wal in image.sortedWals where needed[wal.id] == nil && room > 1 {
-            var record: RemoveWalRecord = RemoveWalRecord()
-            record.walId = wal.id
+            let record: RemoveWalRecord = .init(walId: wal.id)
             add(.removeWal(record))
         }
     }

@@ -5,23 +5,16 @@ package import Syscalls
 extension ClassicGroup {
     /// The value to write after an effect that must persist.
     package var record: GroupMetadataValue {
-        var value = GroupMetadataValue()
-        value.protocolType = protocolType ?? ""
-        value.generation = generation
-        value.protocol = protocolName
-        value.leader = leaderID
-        value.currentStateTimestamp = stateTimestamp.rawValue
+        var value: GroupMetadataValue = .init(
+            protocolType: protocolType ?? "", generation: generation, protocol: protocolName,
+            leader: leaderID, currentStateTimestamp: stateTimestamp.rawValue)
         value.members = members.map { member in
-            var saved = GroupMetadataValue.Members()
-            saved.memberId = member.id
-            saved.groupInstanceId = member.instanceID
-            saved.clientId = member.clientID
-            saved.clientHost = member.clientHost
-            saved.rebalanceTimeout = Int32(clamping: member.rebalanceTimeoutMs)
-            saved.sessionTimeout = Int32(clamping: member.sessionTimeoutMs)
-            saved.subscription = member.metadata(for: protocolName)
-            saved.assignment = member.assignment
-            return saved
+            GroupMetadataValue.Members(
+                memberId: member.id, groupInstanceId: member.instanceID, clientId: member.clientID,
+                clientHost: member.clientHost,
+                rebalanceTimeout: Int32(clamping: member.rebalanceTimeoutMs),
+                sessionTimeout: Int32(clamping: member.sessionTimeoutMs),
+                subscription: member.metadata(for: protocolName), assignment: member.assignment)
         }
         return value
     }

@@ -48,11 +48,9 @@ package struct AssignmentEpochs: Sendable, Equatable {
     /// The entries of a record for some of the member's partitions.
     func entries(for partitions: PartitionSet) -> [ConsumerPartitionEpochs] {
         partitions.sorted.map { topic, indexes in
-            var entry: ConsumerPartitionEpochs = ConsumerPartitionEpochs()
-            entry.topicId = topic
-            entry.partitions = indexes
-            entry.assignmentEpochs = indexes.compactMap { self[topic, $0] }
-            return entry
+            ConsumerPartitionEpochs(
+                topicId: topic, partitions: indexes,
+                assignmentEpochs: indexes.compactMap { self[topic, $0] })
         }
     }
 }

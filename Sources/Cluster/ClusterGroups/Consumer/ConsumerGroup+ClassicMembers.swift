@@ -169,10 +169,8 @@ extension ConsumerGroup {
         var assignment = ConsumerProtocolAssignment()
         assignment.assignedPartitions = member.assigned.sorted.compactMap { topicID, partitions in
             guard let name = topicName(topicID) else { return nil }
-            var assigned = ConsumerProtocolAssignment.AssignedPartitions()
-            assigned.topic = name
-            assigned.partitions = partitions
-            return assigned
+            return ConsumerProtocolAssignment.AssignedPartitions(
+                topic: name, partitions: partitions)
         }
         let metadata = member.classic?.protocols.first?.metadata ?? []
         return ConsumerProtocol.bytes(assignment, version: ConsumerProtocol.version(of: metadata))

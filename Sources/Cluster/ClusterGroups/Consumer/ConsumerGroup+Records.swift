@@ -71,18 +71,13 @@ extension ConsumerGroup.Member {
 extension ConsumerGroup.Member {
     /// What it is and wants (`ConsumerGroupMemberMetadataValue`).
     package var metadataValue: ConsumerGroupMemberMetadataValue {
-        var value = ConsumerGroupMemberMetadataValue()
-        value.instanceId = instanceID
-        value.rackId = rackID
-        value.clientId = clientID
-        value.clientHost = clientHost
-        value.subscribedTopicNames = topicNames.sorted()
-        value.subscribedTopicRegex = topicRegex
-        value.rebalanceTimeoutMs = rebalanceTimeoutMs
-        value.serverAssignor = assignor
+        var value: ConsumerGroupMemberMetadataValue = .init(
+            instanceId: instanceID, rackId: rackID, clientId: clientID, clientHost: clientHost,
+            subscribedTopicNames: topicNames.sorted(), subscribedTopicRegex: topicRegex,
+            rebalanceTimeoutMs: rebalanceTimeoutMs, serverAssignor: assignor)
         value.classicMemberMetadata = classic.map { classic in
-            var written = ConsumerGroupMemberMetadataValue.ClassicMemberMetadata()
-            written.sessionTimeoutMs = classic.sessionTimeoutMs
+            var written: ConsumerGroupMemberMetadataValue.ClassicMemberMetadata = .init(
+                sessionTimeoutMs: classic.sessionTimeoutMs)
             written.supportedProtocols = classic.protocols.map { supported in
                 var `protocol` = ConsumerGroupMemberMetadataValue.ClassicMemberMetadata
                     .SupportedProtocols()
@@ -116,13 +111,10 @@ extension ConsumerGroup.Member {
 
     /// Where it is on its way (`ConsumerGroupCurrentMemberAssignmentValue`).
     package var assignmentValue: ConsumerGroupCurrentMemberAssignmentValue {
-        var value = ConsumerGroupCurrentMemberAssignmentValue()
-        value.memberEpoch = epoch
-        value.previousMemberEpoch = previousEpoch
-        value.state = state.rawValue
-        value.assignedPartitions = assignmentEpochs.entries(for: assigned)
-        value.partitionsPendingRevocation = assignmentEpochs.entries(for: pendingRevocation)
-        return value
+        ConsumerGroupCurrentMemberAssignmentValue(
+            memberEpoch: epoch, previousMemberEpoch: previousEpoch, state: state.rawValue,
+            assignedPartitions: assignmentEpochs.entries(for: assigned),
+            partitionsPendingRevocation: assignmentEpochs.entries(for: pendingRevocation))
     }
 
     /// What ``assignmentValue`` says, of a member that says nothing else.
@@ -144,10 +136,8 @@ extension PartitionSet {
     package var targetValue: ConsumerGroupTargetAssignmentMemberValue {
         var value = ConsumerGroupTargetAssignmentMemberValue()
         value.topicPartitions = sorted.map { topicID, partitions in
-            var topic = ConsumerGroupTargetAssignmentMemberValue.TopicPartitions()
-            topic.topicId = topicID
-            topic.partitions = partitions
-            return topic
+            ConsumerGroupTargetAssignmentMemberValue.TopicPartitions(
+                topicId: topicID, partitions: partitions)
         }
         return value
     }

@@ -50,19 +50,14 @@ extension CoordinatorRecord {
         _ group: String, _ partition: TopicPartition, _ committed: CommittedOffset?,
         _ key: inout ByteWriter, _ value: inout ByteWriter
     ) -> Bool {
-        var place = OffsetCommitKey()
-        place.group = group
-        place.topic = partition.topic
-        place.partition = partition.partition.rawValue
+        let place: OffsetCommitKey = .init(
+            group: group, topic: partition.topic, partition: partition.partition.rawValue)
         key.writeCoordinatorKey(place)
         guard let committed else { return false }
-        var message = OffsetCommitValue()
-        message.offset = committed.offset
-        message.leaderEpoch = committed.leaderEpoch
-        message.metadata = committed.metadata
-        message.commitTimestamp = committed.commitTimestamp.rawValue
-        message.expireTimestamp = committed.expireTimestamp?.rawValue ?? -1
-        message.topicId = committed.topicID
+        let message: OffsetCommitValue = .init(
+            offset: committed.offset, leaderEpoch: committed.leaderEpoch,
+            metadata: committed.metadata, commitTimestamp: committed.commitTimestamp.rawValue,
+            expireTimestamp: committed.expireTimestamp?.rawValue ?? -1, topicId: committed.topicID)
         let plain: Int16 = committed.topicID.isZero ? 3 : 4
         value.writeVersioned(message, version: committed.expireTimestamp == nil ? plain : 1)
         return true
@@ -72,8 +67,7 @@ extension CoordinatorRecord {
         _ group: String, _ metadata: GroupMetadataValue?, _ key: inout ByteWriter,
         _ value: inout ByteWriter
     ) -> Bool {
-        var name = GroupMetadataKey()
-        name.group = group
+        let name: GroupMetadataKey = .init(group: group)
         key.writeCoordinatorKey(name)
         guard let metadata else { return false }
         value.writeVersioned(metadata, version: 3)
@@ -86,45 +80,34 @@ extension CoordinatorRecord {
     ) -> Bool {
         switch record {
         case .member(let id, let member):
-            var name = ConsumerGroupMemberMetadataKey()
-            name.groupId = group
-            name.memberId = id
+            let name: ConsumerGroupMemberMetadataKey = .init(groupId: group, memberId: id)
             key.writeCoordinatorKey(name)
             return write(member?.metadataValue, to: &value)
         case .epoch(let epoch, let hash):
-            var name = ConsumerGroupMetadataKey()
-            name.groupId = group
+            let name: ConsumerGroupMetadataKey = .init(groupId: group)
             key.writeCoordinatorKey(name)
-            var message = ConsumerGroupMetadataValue()
-            message.epoch = epoch ?? 0
-            message.metadataHash = Int64(bitPattern: hash)
+            let message: ConsumerGroupMetadataValue = .init(
+                epoch: epoch ?? 0, metadataHash: Int64(bitPattern: hash))
             return write(epoch == nil ? nil : message, to: &value)
         case .target(let id, let target):
-            var name = ConsumerGroupTargetAssignmentMemberKey()
-            name.groupId = group
-            name.memberId = id
+            let name: ConsumerGroupTargetAssignmentMemberKey = .init(groupId: group, memberId: id)
             key.writeCoordinatorKey(name)
             return write(target?.targetValue, to: &value)
         case .assignmentEpoch(let epoch):
-            var name = ConsumerGroupTargetAssignmentMetadataKey()
-            name.groupId = group
+            let name: ConsumerGroupTargetAssignmentMetadataKey = .init(groupId: group)
             key.writeCoordinatorKey(name)
-            var message = ConsumerGroupTargetAssignmentMetadataValue()
-            message.assignmentEpoch = epoch ?? 0
+            let message: ConsumerGroupTargetAssignmentMetadataValue = .init(
+                assignmentEpoch: epoch ?? 0)
             return write(epoch == nil ? nil : message, to: &value)
         case .assignment(let id, let member):
-            var name = ConsumerGroupCurrentMemberAssignmentKey()
-            name.groupId = group
-            name.memberId = id
+            let name: ConsumerGroupCurrentMemberAssignmentKey = .init(groupId: group, memberId: id)
             key.writeCoordinatorKey(name)
             return write(member?.assignmentValue, to: &value)
         case .regularExpression(let regex, let topics):
-            var name = ConsumerGroupRegularExpressionKey()
-            name.groupId = group
-            name.regularExpression = regex
+            let name: ConsumerGroupRegularExpressionKey = .init(
+                groupId: group, regularExpression: regex)
             key.writeCoordinatorKey(name)
-            var message = ConsumerGroupRegularExpressionValue()
-            message.topics = topics?.sorted() ?? []
+            let message: ConsumerGroupRegularExpressionValue = .init(topics: topics?.sorted() ?? [])
             return write(topics == nil ? nil : message, to: &value)
         }
     }

@@ -15,13 +15,10 @@ package enum ShareGroupRecord: Sendable, Equatable {
         let (type, member, message) = parts
         key.write(type)
         if let member {
-            var name = ConsumerGroupMemberMetadataKey()
-            name.groupId = group
-            name.memberId = member
+            let name: ConsumerGroupMemberMetadataKey = .init(groupId: group, memberId: member)
             name.encode(to: &key, version: 0)
         } else {
-            var name = ConsumerGroupMetadataKey()
-            name.groupId = group
+            let name: ConsumerGroupMetadataKey = .init(groupId: group)
             name.encode(to: &key, version: 0)
         }
         if let message { value.writeVersioned(message, version: 0) }
@@ -41,13 +38,12 @@ package enum ShareGroupRecord: Sendable, Equatable {
         case .roster(.target(let id, let target)):
             return (ShareGroupTargetAssignmentMemberKey.recordType, id, target?.targetValue)
         case .roster(.epoch(let epoch, let hash)):
-            var value = ShareGroupMetadataValue()
-            value.epoch = epoch ?? 0
-            value.metadataHash = Int64(bitPattern: hash)
+            let value: ShareGroupMetadataValue = .init(
+                epoch: epoch ?? 0, metadataHash: Int64(bitPattern: hash))
             return (ShareGroupMetadataKey.recordType, nil, epoch == nil ? nil : value)
         case .roster(.assignmentEpoch(let epoch)):
-            var value = ConsumerGroupTargetAssignmentMetadataValue()
-            value.assignmentEpoch = epoch ?? 0
+            let value: ConsumerGroupTargetAssignmentMetadataValue = .init(
+                assignmentEpoch: epoch ?? 0)
             return (
                 ShareGroupTargetAssignmentMetadataKey.recordType, nil, epoch == nil ? nil : value
             )
@@ -128,12 +124,9 @@ extension ConsumerGroup.Member {
     }
 
     fileprivate var shareMetadataValue: ShareGroupMemberMetadataValue {
-        var value = ShareGroupMemberMetadataValue()
-        value.rackId = rackID
-        value.clientId = clientID
-        value.clientHost = clientHost
-        value.subscribedTopicNames = topicNames.sorted()
-        return value
+        ShareGroupMemberMetadataValue(
+            rackId: rackID, clientId: clientID, clientHost: clientHost,
+            subscribedTopicNames: topicNames.sorted())
     }
 
     fileprivate init(id: String, _ value: ShareGroupCurrentMemberAssignmentValue) {
@@ -144,14 +137,11 @@ extension ConsumerGroup.Member {
     }
 
     fileprivate var shareAssignmentValue: ShareGroupCurrentMemberAssignmentValue {
-        var value = ShareGroupCurrentMemberAssignmentValue()
-        value.memberEpoch = epoch
-        value.previousMemberEpoch = previousEpoch
+        var value: ShareGroupCurrentMemberAssignmentValue = .init(
+            memberEpoch: epoch, previousMemberEpoch: previousEpoch)
         value.assignedPartitions = assigned.sorted.map { id, partitions in
-            var topic = ShareGroupCurrentMemberAssignmentValue.AssignedPartitions()
-            topic.topicId = id
-            topic.partitions = partitions
-            return topic
+            ShareGroupCurrentMemberAssignmentValue.AssignedPartitions(
+                topicId: id, partitions: partitions)
         }
         return value
     }

@@ -84,25 +84,15 @@ extension SharedPartitions {
             knows($0) && (initialized[$0].isEmpty || !initializing[$0].isEmpty)
         }
         value.initializingTopics = unfinished.sorted(by: <).map { id in
-            var topic = Value.InitializingTopics()
-            topic.topicId = id
-            topic.topicName = names[id] ?? ""
-            topic.partitions = initializing[id].sorted()
-            topic.subscribedMs = subscribedMs[id] ?? 0
-            return topic
+            Value.InitializingTopics(
+                topicId: id, topicName: names[id] ?? "", partitions: initializing[id].sorted(),
+                subscribedMs: subscribedMs[id] ?? 0)
         }
         value.initializedTopics = initialized.sorted.map { id, partitions in
-            var topic = Value.InitializedTopics()
-            topic.topicId = id
-            topic.topicName = names[id] ?? ""
-            topic.partitions = partitions
-            return topic
+            Value.InitializedTopics(topicId: id, topicName: names[id] ?? "", partitions: partitions)
         }
         value.deletingTopics = deleting.sorted(by: <).map { id in
-            var topic = Value.DeletingTopics()
-            topic.topicId = id
-            topic.topicName = names[id] ?? ""
-            return topic
+            Value.DeletingTopics(topicId: id, topicName: names[id] ?? "")
         }
         return value
     }

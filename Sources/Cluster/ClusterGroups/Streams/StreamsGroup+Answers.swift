@@ -7,10 +7,9 @@ extension StreamsGroup {
     func answer(
         _ heartbeat: StreamsHeartbeat, _ member: StreamsMember, isChanged: Bool
     ) -> StreamsHeartbeat.Answer {
-        var response = StreamsGroupHeartbeatResponse()
-        response.memberId = heartbeat.request.memberId
-        response.memberEpoch = member.progress.epoch
-        response.heartbeatIntervalMs = Int32(clamping: heartbeat.settings.heartbeatIntervalMs)
+        var response: StreamsGroupHeartbeatResponse = .init(
+            memberId: heartbeat.request.memberId, memberEpoch: member.progress.epoch,
+            heartbeatIntervalMs: Int32(clamping: heartbeat.settings.heartbeatIntervalMs))
         // Kafka's defaults. The assignor does not use the offsets that members report at this interval.
         response.taskOffsetIntervalMs = 60_000
         response.acceptableRecoveryLag = 10_000
@@ -88,10 +87,9 @@ extension StreamsGroup {
             guard let plan, let place = plan.topology.places[ids.subtopologyId] else { continue }
             for name in plan.topology.subtopologies[place].inputs {
                 let count = plan.existing[name] ?? 0
-                var entry = StreamsPartitions()
-                entry.topic = name
-                entry.partitions = ids.partitions.filter { Int($0) < count }
-                all.append(entry)
+                all.append(
+                    StreamsPartitions(
+                        topic: name, partitions: ids.partitions.filter { Int($0) < count }))
             }
         }
         return all
@@ -102,29 +100,18 @@ extension StreamsGroup {
 
     /// The group with its topology and its members.
     package var described: Description {
-        var entry = Description()
-        entry.groupId = id
-        entry.groupState = stateName
-        entry.groupEpoch = epoch
-        entry.assignmentEpoch = assignmentEpoch
-        entry.assignorName = StreamsConfiguration.assignor
-        entry.topology = topology.map(describe)
+        var entry: Description = .init(
+            groupId: id, groupState: stateName, groupEpoch: epoch, assignmentEpoch: assignmentEpoch,
+            topology: topology.map(describe), assignorName: StreamsConfiguration.assignor)
         entry.members = sortedMembers.map { id, member in
             let profile = member.profile
-            var row = Description.Members()
-            row.memberId = id
-            row.memberEpoch = member.progress.epoch
-            row.clientId = profile.clientId
-            row.clientHost = profile.clientHost
-            row.instanceId = profile.instanceId
-            row.rackId = profile.rackId
-            row.processId = profile.processId
-            row.userEndpoint = profile.userEndpoint
-            row.clientTags = profile.clientTags
-            row.topologyEpoch = profile.topologyEpoch
-            row.assignment = member.progress.assigned.assignment
-            row.targetAssignment = (member.target ?? [:]).assignment
-            return row
+            return Description.Members(
+                memberId: id, memberEpoch: member.progress.epoch, instanceId: profile.instanceId,
+                rackId: profile.rackId, clientId: profile.clientId, clientHost: profile.clientHost,
+                topologyEpoch: profile.topologyEpoch, processId: profile.processId,
+                userEndpoint: profile.userEndpoint, clientTags: profile.clientTags,
+                assignment: member.progress.assigned.assignment,
+                targetAssignment: (member.target ?? [:]).assignment)
         }
         return entry
     }
@@ -135,17 +122,14 @@ extension StreamsGroup {
         func sized(_ topics: [StreamsTopicInfo]) -> [StreamsTopicInfo] {
             topics.map { ready?.sized($0) ?? $0 }.sorted { $0.name < $1.name }
         }
-        var entry = Description.Topology()
-        entry.epoch = topology.epoch
+        var entry: Description.Topology = .init(epoch: topology.epoch)
         let parts = topology.subtopologies.sorted { $0.subtopologyId < $1.subtopologyId }
         entry.subtopologies = parts.map { part in
-            var row = Description.Topology.Subtopologies()
-            row.subtopologyId = part.subtopologyId
-            row.sourceTopics = part.sourceTopics.sorted()
-            row.repartitionSinkTopics = part.repartitionSinkTopics.sorted()
-            row.repartitionSourceTopics = sized(part.repartitionSourceTopics)
-            row.stateChangelogTopics = sized(part.stateChangelogTopics)
-            return row
+            Description.Topology.Subtopologies(
+                subtopologyId: part.subtopologyId, sourceTopics: part.sourceTopics.sorted(),
+                repartitionSinkTopics: part.repartitionSinkTopics.sorted(),
+                stateChangelogTopics: sized(part.stateChangelogTopics),
+                repartitionSourceTopics: sized(part.repartitionSourceTopics))
         }
         return entry
     }

@@ -130,9 +130,8 @@ extension StreamsGroup {
             return topology
         }
         guard let offered else { throw .fencedMemberEpoch }
-        var value = StreamsGroupTopologyValue()
-        value.epoch = offered.epoch
-        value.subtopologies = offered.subtopologies
+        let value: StreamsGroupTopologyValue = .init(
+            epoch: offered.epoch, subtopologies: offered.subtopologies)
         records.append(StreamsGroupRecord(.topology, value))
         let adopted = StreamsTopology(epoch: offered.epoch, offered.subtopologies)
         topology = adopted

@@ -25,15 +25,13 @@ extension StreamsGroup {
         }
         countTasks()
         assignmentEpoch = epoch
-        var value = StreamsGroupTargetAssignmentMetadataValue()
-        value.assignmentEpoch = epoch
+        let value: StreamsGroupTargetAssignmentMetadataValue = .init(assignmentEpoch: epoch)
         records.append(StreamsGroupRecord(.assignmentEpoch, value))
     }
 
     mutating func record(target: StreamsTasks, of id: String) {
-        var value: StreamsGroupTargetAssignmentMemberValue = .init()
-        value.activeTasks = target.ids(standby: false)
-        value.standbyTasks = target.ids(standby: true)
+        let value: StreamsGroupTargetAssignmentMemberValue = .init(
+            activeTasks: target.ids(standby: false), standbyTasks: target.ids(standby: true))
         records.append(StreamsGroupRecord(.target, of: id, value))
     }
 

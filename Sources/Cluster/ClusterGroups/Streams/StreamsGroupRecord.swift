@@ -92,14 +92,11 @@ extension StreamsGroup {
     }
 
     var epochRecord: StreamsGroupRecord {
-        var setting = StreamsKeyValue()
-        setting.key = Self.standbySetting
-        setting.value = "\(basis.standbyReplicas)"
-        var value = StreamsGroupMetadataValue()
-        value.epoch = epoch
-        value.metadataHash = Int64(bitPattern: basis.topicsHash)
-        value.validatedTopologyEpoch = basis.validatedTopologyEpoch
-        value.lastAssignmentConfigs = [setting]
+        let setting: StreamsKeyValue = .init(
+            key: Self.standbySetting, value: "\(basis.standbyReplicas)")
+        let value: StreamsGroupMetadataValue = .init(
+            epoch: epoch, metadataHash: Int64(bitPattern: basis.topicsHash),
+            validatedTopologyEpoch: basis.validatedTopologyEpoch, lastAssignmentConfigs: [setting])
         return StreamsGroupRecord(.epoch, value)
     }
 
@@ -146,14 +143,11 @@ extension StreamsMember.Progress {
     }
 
     var value: StreamsGroupCurrentMemberAssignmentValue {
-        var value = StreamsGroupCurrentMemberAssignmentValue()
-        value.memberEpoch = epoch
-        value.previousMemberEpoch = previousEpoch
-        value.state = state.rawValue
-        value.activeTasks = assigned.epochs(standby: false)
-        value.standbyTasks = assigned.epochs(standby: true)
-        value.activeTasksPendingRevocation = revoked.epochs(standby: false)
-        value.standbyTasksPendingRevocation = revoked.epochs(standby: true)
-        return value
+        StreamsGroupCurrentMemberAssignmentValue(
+            memberEpoch: epoch, previousMemberEpoch: previousEpoch, state: state.rawValue,
+            activeTasks: assigned.epochs(standby: false),
+            standbyTasks: assigned.epochs(standby: true),
+            activeTasksPendingRevocation: revoked.epochs(standby: false),
+            standbyTasksPendingRevocation: revoked.epochs(standby: true))
     }
 }

@@ -51,19 +51,15 @@ extension StreamsTasks {
             partitions[task.subtopology, default: []].append(task.partition)
         }
         return partitions.keys.sorted().map { id in
-            var ids = StreamsTaskIds()
-            ids.subtopologyId = id
-            ids.partitions = partitions[id]?.sorted() ?? []
-            return ids
+            StreamsTaskIds(subtopologyId: id, partitions: partitions[id]?.sorted() ?? [])
         }
     }
 
     /// The same with the epochs of active tasks.
     func epochs(standby: Bool) -> [StreamsTaskEpochs] {
         ids(standby: standby).map { ids in
-            var entry = StreamsTaskEpochs()
-            entry.subtopologyId = ids.subtopologyId
-            entry.partitions = ids.partitions
+            var entry: StreamsTaskEpochs = .init(
+                subtopologyId: ids.subtopologyId, partitions: ids.partitions)
             guard !standby else { return entry }
             entry.assignmentEpochs = ids.partitions.map {
                 self[StreamsTask(subtopology: ids.subtopologyId, partition: $0)] ?? 0
@@ -73,10 +69,7 @@ extension StreamsTasks {
     }
 
     var assignment: StreamsAssignment {
-        var assignment = StreamsAssignment()
-        assignment.activeTasks = ids(standby: false)
-        assignment.standbyTasks = ids(standby: true)
-        return assignment
+        StreamsAssignment(activeTasks: ids(standby: false), standbyTasks: ids(standby: true))
     }
 
     /// How many of these tasks the others have too, whatever their epochs.

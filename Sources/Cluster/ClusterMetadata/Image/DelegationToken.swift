@@ -78,14 +78,10 @@ extension DelegationToken {
 
     /// The token as the metadata log has it.
     package var record: MetadataRecord {
-        var record = DelegationTokenRecord()
-        record.tokenId = id
-        record.owner = owner.description
-        record.requester = requester.description
-        record.renewers = renewers.map(\.description)
-        record.issueTimestamp = issued.rawValue
-        record.maxTimestamp = limit.rawValue
-        record.expirationTimestamp = end.rawValue
+        let record: DelegationTokenRecord = .init(
+            owner: owner.description, requester: requester.description,
+            renewers: renewers.map(\.description), issueTimestamp: issued.rawValue,
+            maxTimestamp: limit.rawValue, expirationTimestamp: end.rawValue, tokenId: id)
         return .delegationToken(record)
     }
 }

@@ -38,8 +38,7 @@ extension MetadataImage {
             }
         }
         if nextProducerID > 0 {
-            var record = ProducerIdsRecord()
-            record.nextProducerId = nextProducerID
+            let record: ProducerIdsRecord = .init(nextProducerId: nextProducerID)
             try body(.producerIDs(record))
         }
         for (id, acl) in acls.sorted {
@@ -177,10 +176,7 @@ extension ClientQuotaRecord {
     package init(_ entity: QuotaEntity, key: String, bound: Double?) {
         self.init()
         self.entity = entity.parts.map { part in
-            var wire = Entity()
-            wire.entityType = part.type
-            wire.entityName = part.name
-            return wire
+            Entity(entityType: part.type, entityName: part.name)
         }
         self.key = key
         value = bound ?? 0

@@ -162,9 +162,8 @@ extension MetadataImage {
             _ = topics.change(id) { topic in
                 for index in topic.allPartitions.indices
                 where topic.allPartitions[index].hasEligibleLeaders {
-                    var record = PartitionChangeRecord()
-                    record.eligibleLeaderReplicas = []
-                    record.lastKnownElr = []
+                    let record: PartitionChangeRecord = .init(
+                        eligibleLeaderReplicas: [], lastKnownElr: [])
                     topic.allPartitions[index].apply(record)
                 }
             }

@@ -32,13 +32,9 @@ package struct WalImage: Sendable, Equatable {
 
     /// The record that stores this state.
     package var record: MetadataRecord {
-        var record: WalRecord = WalRecord()
-        record.walId = id
-        record.brokerId = broker
-        record.incarnationId = incarnation
-        record.floor = floor
-        record.isOpen = isOpen
-        record.seal = seal ?? -1
+        let record: WalRecord = .init(
+            walId: id, brokerId: broker, incarnationId: incarnation, floor: floor, isOpen: isOpen,
+            seal: seal ?? -1)
         return .wal(record)
     }
 }

@@ -44,10 +44,7 @@ extension AddRaftVoterRequest: QuorumRequest {
     static func refusal(_ code: ErrorCode) -> AddRaftVoterResponse { refusal(code, nil) }
 
     private static func refusal(_ code: ErrorCode, _ sentence: String?) -> AddRaftVoterResponse {
-        var response = AddRaftVoterResponse()
-        response.errorCode = code.rawValue
-        response.errorMessage = sentence
-        return response
+        AddRaftVoterResponse(errorCode: code.rawValue, errorMessage: sentence)
     }
 
     // MARK: Outgoing
@@ -62,11 +59,7 @@ extension AddRaftVoterRequest: QuorumRequest {
         voterId = voter.id.rawValue
         voterDirectoryId = voter.directoryUuid
         listeners = endpoints.map { endpoint in
-            var listener = Listeners()
-            listener.name = endpoint.listener
-            listener.host = endpoint.host
-            listener.port = endpoint.port
-            return listener
+            Listeners(name: endpoint.listener, host: endpoint.host, port: endpoint.port)
         }
         ackWhenCommitted = waitsForCommit
     }

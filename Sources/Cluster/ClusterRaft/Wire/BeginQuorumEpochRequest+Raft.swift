@@ -39,19 +39,14 @@ extension BeginQuorumEpochRequest: QuorumRequest {
 
     init(_ notice: RaftRequest.LeaderNotice, from identity: QuorumIdentity) {
         self.init()
-        var partition = Topics.Partitions()
-        partition.voterDirectoryId = notice.voter?.directoryUuid ?? .zero
-        partition.leaderId = notice.leader.rawValue
-        partition.leaderEpoch = notice.epoch.rawValue
+        let partition: Topics.Partitions = .init(
+            voterDirectoryId: notice.voter?.directoryUuid ?? .zero,
+            leaderId: notice.leader.rawValue, leaderEpoch: notice.epoch.rawValue)
         clusterId = identity.clusterID
         voterId = notice.voter?.id.rawValue ?? -1
         topics = [Topics(partition)]
         leaderEndpoints = notice.endpoints.map { endpoint in
-            var address = LeaderEndpoints()
-            address.name = endpoint.listener
-            address.host = endpoint.host
-            address.port = endpoint.port
-            return address
+            LeaderEndpoints(name: endpoint.listener, host: endpoint.host, port: endpoint.port)
         }
     }
 

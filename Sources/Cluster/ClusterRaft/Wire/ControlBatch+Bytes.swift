@@ -18,8 +18,7 @@ extension ControlBatch {
             builder.append(.leaderChange, LeaderChangeMessage(leaderChange), now: now)
         }
         if let version {
-            var record = KRaftVersionRecord()
-            record.kRaftVersion = version
+            let record: KRaftVersionRecord = .init(kRaftVersion: version)
             builder.append(.kRaftVersion, record, now: now)
         }
         if let voters { builder.append(.kRaftVoters, VotersRecord(voters), now: now) }
@@ -45,14 +44,10 @@ extension LeaderChangeMessage {
         self.init()
         leaderId = change.leader.rawValue
         voters = change.voters.map { id in
-            var voter = Voters()
-            voter.voterId = id.rawValue
-            return voter
+            Voters(voterId: id.rawValue)
         }
         grantingVoters = change.granted.map { id in
-            var voter = GrantingVoters()
-            voter.voterId = id.rawValue
-            return voter
+            GrantingVoters(voterId: id.rawValue)
         }
     }
 }

@@ -47,11 +47,7 @@ extension EndQuorumEpochRequest: QuorumRequest {
         clusterId = identity.clusterID
         topics = [Topics(partition)]
         leaderEndpoints = notice.endpoints.map { endpoint in
-            var address = LeaderEndpoints()
-            address.name = endpoint.listener
-            address.host = endpoint.host
-            address.port = endpoint.port
-            return address
+            LeaderEndpoints(name: endpoint.listener, host: endpoint.host, port: endpoint.port)
         }
     }
 
@@ -79,10 +75,9 @@ extension EndQuorumEpochRequest.Topics.Partitions {
         set {
             preferredSuccessors = newValue.map(\.id.rawValue)
             preferredCandidates = newValue.map { successor in
-                var candidate = PreferredCandidates()
-                candidate.candidateId = successor.id.rawValue
-                candidate.candidateDirectoryId = successor.directoryUuid
-                return candidate
+                PreferredCandidates(
+                    candidateId: successor.id.rawValue,
+                    candidateDirectoryId: successor.directoryUuid)
             }
         }
     }

@@ -37,10 +37,9 @@ extension FetchRequest: QuorumRequest {
     package static func response(_ reply: RaftReply, from identity: QuorumIdentity) -> FetchResponse
     {
         guard let leadership = reply.leadership else { return refusal(reply.code) }
-        var partition = FetchResponse.Responses.Partitions()
-        partition.partitionIndex = MetadataPartition.index
-        partition.errorCode = reply.code.rawValue
-        partition.highWatermark = -1
+        var partition: FetchResponse.Responses.Partitions = .init(
+            partitionIndex: MetadataPartition.index, errorCode: reply.code.rawValue,
+            highWatermark: -1)
         partition.currentLeader.leaderId = leadership.leaderID
         partition.currentLeader.leaderEpoch = leadership.epoch.rawValue
         switch reply.content {
@@ -54,43 +53,35 @@ extension FetchRequest: QuorumRequest {
             partition.snapshotId.endOffset = position.offset.rawValue
         case .rejected, .done, .vote, .chunk, .versions: break
         }
-        var topic = FetchResponse.Responses()
-        topic.topic = MetadataPartition.topic
-        topic.topicId = MetadataPartition.topicID
-        topic.partitions = [partition]
-        var response = FetchResponse()
-        response.responses = [topic]
+        let topic: FetchResponse.Responses = .init(
+            topic: MetadataPartition.topic, topicId: MetadataPartition.topicID,
+            partitions: [partition])
+        var response: FetchResponse = .init(responses: [topic])
         if let address = identity.leaderEndpoint(leadership) {
-            var endpoint = FetchResponse.NodeEndpoints()
-            endpoint.nodeId = leadership.leaderID
-            endpoint.host = address.host
-            endpoint.port = Int32(address.port)
-            response.nodeEndpoints = [endpoint]
+            response.nodeEndpoints = [
+                FetchResponse.NodeEndpoints(
+                    nodeId: leadership.leaderID, host: address.host, port: Int32(address.port))
+            ]
         }
         return response
     }
 
     package static func refusal(_ code: ErrorCode) -> FetchResponse {
-        var response = FetchResponse()
-        response.errorCode = code.rawValue
-        return response
+        FetchResponse(errorCode: code.rawValue)
     }
 
     // MARK: Outgoing
 
     package init(_ fetch: RaftRequest.Fetch, from identity: QuorumIdentity) {
         self.init()
-        var partition = Topics.Partitions()
-        partition.partition = MetadataPartition.index
-        partition.currentLeaderEpoch = fetch.epoch.rawValue
-        partition.fetchOffset = fetch.log.offset.rawValue
-        partition.lastFetchedEpoch = fetch.log.epoch.rawValue
-        partition.replicaDirectoryId = fetch.replica?.directoryUuid ?? .zero
-        partition.highWatermark = fetch.highWatermark.rawValue
-        var topic = Topics()
-        topic.topic = MetadataPartition.topic
-        topic.topicId = MetadataPartition.topicID
-        topic.partitions = [partition]
+        let partition: Topics.Partitions = .init(
+            partition: MetadataPartition.index, currentLeaderEpoch: fetch.epoch.rawValue,
+            fetchOffset: fetch.log.offset.rawValue, lastFetchedEpoch: fetch.log.epoch.rawValue,
+            replicaDirectoryId: fetch.replica?.directoryUuid ?? .zero,
+            highWatermark: fetch.highWatermark.rawValue)
+        let topic: Topics = .init(
+            topic: MetadataPartition.topic, topicId: MetadataPartition.topicID,
+            partitions: [partition])
         clusterId = identity.clusterID
         replicaId = fetch.replica?.id.rawValue ?? -1
         replicaState.replicaId = replicaId

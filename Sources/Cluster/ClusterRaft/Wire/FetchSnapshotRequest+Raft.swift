@@ -36,9 +36,8 @@ extension FetchSnapshotRequest: QuorumRequest {
         _ reply: RaftReply, from identity: QuorumIdentity
     ) -> FetchSnapshotResponse {
         guard let leadership = reply.leadership else { return refusal(reply.code) }
-        var partition = FetchSnapshotResponse.Topics.Partitions()
-        partition.index = MetadataPartition.index
-        partition.errorCode = reply.code.rawValue
+        var partition: FetchSnapshotResponse.Topics.Partitions = .init(
+            index: MetadataPartition.index, errorCode: reply.code.rawValue)
         partition.currentLeader.leaderId = leadership.leaderID
         partition.currentLeader.leaderEpoch = leadership.epoch.rawValue
         if case .chunk(let chunk) = reply.content {
@@ -47,25 +46,20 @@ extension FetchSnapshotRequest: QuorumRequest {
             partition.position = chunk.position
             partition.size = chunk.size
         }
-        var topic = FetchSnapshotResponse.Topics()
-        topic.name = MetadataPartition.topic
-        topic.partitions = [partition]
-        var response = FetchSnapshotResponse()
-        response.topics = [topic]
+        let topic: FetchSnapshotResponse.Topics = .init(
+            name: MetadataPartition.topic, partitions: [partition])
+        var response: FetchSnapshotResponse = .init(topics: [topic])
         if let address = identity.leaderEndpoint(leadership) {
-            var endpoint = FetchSnapshotResponse.NodeEndpoints()
-            endpoint.nodeId = leadership.leaderID
-            endpoint.host = address.host
-            endpoint.port = address.port
-            response.nodeEndpoints = [endpoint]
+            response.nodeEndpoints = [
+                FetchSnapshotResponse.NodeEndpoints(
+                    nodeId: leadership.leaderID, host: address.host, port: address.port)
+            ]
         }
         return response
     }
 
     package static func refusal(_ code: ErrorCode) -> FetchSnapshotResponse {
-        var response = FetchSnapshotResponse()
-        response.errorCode = code.rawValue
-        return response
+        FetchSnapshotResponse(errorCode: code.rawValue)
     }
 
     // MARK: Outgoing
@@ -75,16 +69,13 @@ extension FetchSnapshotRequest: QuorumRequest {
         _ identity: QuorumIdentity
     ) {
         self.init()
-        var partition = Topics.Partitions()
-        partition.partition = MetadataPartition.index
-        partition.currentLeaderEpoch = epoch.rawValue
+        var partition: Topics.Partitions = .init(
+            partition: MetadataPartition.index, currentLeaderEpoch: epoch.rawValue)
         partition.snapshotId.epoch = snapshot.epoch.rawValue
         partition.snapshotId.endOffset = snapshot.offset.rawValue
         partition.position = position
         partition.replicaDirectoryId = replica?.directoryUuid ?? .zero
-        var topic = Topics()
-        topic.name = MetadataPartition.topic
-        topic.partitions = [partition]
+        let topic: Topics = .init(name: MetadataPartition.topic, partitions: [partition])
         clusterId = identity.clusterID
         replicaId = replica?.id.rawValue ?? -1
         maxBytes = FetchRequest.maxQuorumFetchBytes
@@ -121,15 +112,10 @@ extension FetchSnapshotResponse {
 
     /// The response to a request for another partition.
     fileprivate static func unknown(_ name: String, _ index: Int32) -> FetchSnapshotResponse {
-        var partition = Topics.Partitions()
-        partition.index = index
-        partition.errorCode = ErrorCode.unknownTopicOrPartition.rawValue
-        var topic = Topics()
-        topic.name = name
-        topic.partitions = [partition]
-        var response = FetchSnapshotResponse()
-        response.topics = [topic]
-        return response
+        let partition: Topics.Partitions = .init(
+            index: index, errorCode: ErrorCode.unknownTopicOrPartition.rawValue)
+        let topic: Topics = .init(name: name, partitions: [partition])
+        return FetchSnapshotResponse(topics: [topic])
     }
 }
 

@@ -34,10 +34,7 @@ extension RemoveRaftVoterRequest: QuorumRequest {
     private static func refusal(
         _ code: ErrorCode, _ sentence: String?
     ) -> RemoveRaftVoterResponse {
-        var response = RemoveRaftVoterResponse()
-        response.errorCode = code.rawValue
-        response.errorMessage = sentence
-        return response
+        RemoveRaftVoterResponse(errorCode: code.rawValue, errorMessage: sentence)
     }
 
     // MARK: Outgoing

@@ -42,9 +42,7 @@ extension UpdateRaftVoterRequest: QuorumRequest {
     }
 
     static func refusal(_ code: ErrorCode) -> UpdateRaftVoterResponse {
-        var response = UpdateRaftVoterResponse()
-        response.errorCode = code.rawValue
-        return response
+        UpdateRaftVoterResponse(errorCode: code.rawValue)
     }
 
     // MARK: Outgoing
@@ -56,11 +54,7 @@ extension UpdateRaftVoterRequest: QuorumRequest {
         voterId = voter.key.id.rawValue
         voterDirectoryId = voter.key.directoryUuid
         listeners = voter.endpoints.map { endpoint in
-            var listener = Listeners()
-            listener.name = endpoint.listener
-            listener.host = endpoint.host
-            listener.port = endpoint.port
-            return listener
+            Listeners(name: endpoint.listener, host: endpoint.host, port: endpoint.port)
         }
         kRaftVersionFeature.minSupportedVersion = voter.versions.lowerBound
         kRaftVersionFeature.maxSupportedVersion = voter.versions.upperBound

@@ -41,14 +41,11 @@ extension VoteRequest: QuorumRequest {
 
     init(_ vote: RaftRequest.Vote, from identity: QuorumIdentity) {
         self.init()
-        var partition = Topics.Partitions()
-        partition.replicaEpoch = vote.epoch.rawValue
-        partition.replicaId = vote.candidate.id.rawValue
-        partition.replicaDirectoryId = vote.candidate.directoryUuid
-        partition.voterDirectoryId = vote.voter.directoryUuid
-        partition.lastOffsetEpoch = vote.log.epoch.rawValue
-        partition.lastOffset = vote.log.offset.rawValue
-        partition.preVote = vote.isPreVote
+        let partition: Topics.Partitions = .init(
+            replicaEpoch: vote.epoch.rawValue, replicaId: vote.candidate.id.rawValue,
+            replicaDirectoryId: vote.candidate.directoryUuid,
+            voterDirectoryId: vote.voter.directoryUuid, lastOffsetEpoch: vote.log.epoch.rawValue,
+            lastOffset: vote.log.offset.rawValue, preVote: vote.isPreVote)
         clusterId = identity.clusterID
         voterId = vote.voter.id.rawValue
         topics = [Topics(partition)]

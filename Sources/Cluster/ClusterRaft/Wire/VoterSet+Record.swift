@@ -7,15 +7,10 @@ extension VotersRecord {
     init(_ set: VoterSet) {
         self.init()
         voters = set.voters.map { voter in
-            var entry = Voters()
-            entry.voterId = voter.key.id.rawValue
-            entry.voterDirectoryId = voter.key.directoryUuid
+            var entry: Voters = .init(
+                voterId: voter.key.id.rawValue, voterDirectoryId: voter.key.directoryUuid)
             entry.endpoints = voter.endpoints.map { endpoint in
-                var address = Voters.Endpoints()
-                address.name = endpoint.listener
-                address.host = endpoint.host
-                address.port = endpoint.port
-                return address
+                Voters.Endpoints(name: endpoint.listener, host: endpoint.host, port: endpoint.port)
             }
             entry.kRaftVersionFeature.minSupportedVersion = voter.versions.lowerBound
             entry.kRaftVersionFeature.maxSupportedVersion = voter.versions.upperBound

@@ -79,10 +79,7 @@ struct FetcherSession: Sendable {
         request.sessionEpoch = epoch
         request.topics = topics(settings)
         request.forgottenTopicsData = forgotten.sorted().map { key in
-            var topic = FetchRequest.ForgottenTopicsData()
-            topic.topicId = key.topic
-            topic.partitions = [key.partition]
-            return topic
+            FetchRequest.ForgottenTopicsData(topicId: key.topic, partitions: [key.partition])
         }
         changed.removeAll(keepingCapacity: true)
         forgotten = []
@@ -102,19 +99,17 @@ struct FetcherSession: Sendable {
         for (index, key) in keys.enumerated() where index == 0 || keys[index - 1] < key {
             guard let position = positions[key] else { continue }
             if topics.last?.topicId != key.topic {
-                var topic = FetchRequest.Topics()
-                topic.topicId = key.topic
+                var topic: FetchRequest.Topics = .init(topicId: key.topic)
                 topic.partitions.reserveCapacity(
                     keys[index...].prefix { $0.topic == key.topic }.count)
                 topics.append(topic)
             }
-            var partition = FetchRequest.Topics.Partitions()
-            partition.partition = key.partition
-            partition.currentLeaderEpoch = position.leaderEpoch.rawValue
-            partition.fetchOffset = position.offset.rawValue
-            partition.lastFetchedEpoch = position.lastEpoch.rawValue
-            partition.logStartOffset = position.startOffset.rawValue
-            partition.partitionMaxBytes = settings.fetchMaxBytes
+            var partition: FetchRequest.Topics.Partitions = .init(
+                partition: key.partition, currentLeaderEpoch: position.leaderEpoch.rawValue,
+                fetchOffset: position.offset.rawValue,
+                lastFetchedEpoch: position.lastEpoch.rawValue,
+                logStartOffset: position.startOffset.rawValue,
+                partitionMaxBytes: settings.fetchMaxBytes)
             // Consumers that fetch from this follower wait for its high watermark, so ask to hear when it rises.
             if settings.prefersSameRack {
                 partition.highWatermark = position.highWatermark.rawValue

@@ -9,14 +9,11 @@ extension ListOffsetsRequest {
         replicaId = -1
         for (each, epoch) in asked {
             if topics.last?.name != each.topic {
-                var topic = Topics()
-                topic.name = each.topic
-                topics.append(topic)
+                topics.append(Topics(name: each.topic))
             }
-            var partition = Topics.Partitions()
-            partition.partitionIndex = each.partition.rawValue
-            partition.currentLeaderEpoch = epoch.rawValue
-            partition.timestamp = Self.earliest
+            let partition: Topics.Partitions = .init(
+                partitionIndex: each.partition.rawValue, currentLeaderEpoch: epoch.rawValue,
+                timestamp: Self.earliest)
             topics[topics.count - 1].partitions.append(partition)
         }
     }

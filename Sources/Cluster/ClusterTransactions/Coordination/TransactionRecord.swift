@@ -21,8 +21,7 @@ extension TransactionRecord {
     /// Adds the record to a batch; at `transaction.version` 0 it uses the older format if that holds all its fields.
     func append(to batch: inout RecordBatchBuilder, version: Int16, now: Timestamp) {
         var key = ByteWriter(capacity: 64)
-        var name = TransactionLogKey()
-        name.transactionalId = id
+        let name: TransactionLogKey = .init(transactionalId: id)
         key.writeCoordinatorKey(name)
         guard let transaction else {
             batch.append(timestamp: now.rawValue, key: key.buffer.bytes, value: nil)
@@ -38,19 +37,15 @@ extension TransactionRecord {
 
 extension Transaction {
     fileprivate var logValue: TransactionLogValue {
-        var value = TransactionLogValue()
-        value.producerId = producerID.rawValue
-        value.previousProducerId = previousProducerID.rawValue
-        value.nextProducerId = nextProducerID.rawValue
-        value.producerEpoch = epoch.rawValue
-        value.transactionTimeoutMs = timeoutMs
-        value.transactionStatus = state.rawValue
-        value.transactionPartitions = state == .empty ? nil : groupedPartitions
-        value.transactionLastUpdateTimestampMs = updateTime.rawValue
-        value.transactionStartTimestampMs = startTime?.rawValue ?? -1
-        value.clientTransactionVersion = clientVersion
-        value.preparedTimestampMs = preparedTime?.rawValue ?? -1
-        return value
+        TransactionLogValue(
+            producerId: producerID.rawValue, previousProducerId: previousProducerID.rawValue,
+            nextProducerId: nextProducerID.rawValue, producerEpoch: epoch.rawValue,
+            transactionTimeoutMs: timeoutMs, transactionStatus: state.rawValue,
+            transactionPartitions: state == .empty ? nil : groupedPartitions,
+            transactionLastUpdateTimestampMs: updateTime.rawValue,
+            transactionStartTimestampMs: startTime?.rawValue ?? -1,
+            clientTransactionVersion: clientVersion,
+            preparedTimestampMs: preparedTime?.rawValue ?? -1)
     }
 
     private var groupedPartitions: [TransactionLogValue.TransactionPartitions] {

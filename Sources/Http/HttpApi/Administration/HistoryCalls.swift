@@ -18,8 +18,8 @@ enum HistoryCalls {
             throw ClientError.refused(
                 .clusterAuthorizationFailed, subject: "the cluster", message: nil)
         }
-        var request = DescribeHistoryRequest()
-        request.sinceMs = try call.query.integer("since", in: 0...Int64.max) ?? 0
+        let request: DescribeHistoryRequest = .init(
+            sinceMs: try call.query.integer("since", in: 0...Int64.max) ?? 0)
         var nodes: [JSON] = []
         var missing = Set(call.broker.image.brokers.keys)
         // Each broker keeps an hour of samples, one every 10 seconds.

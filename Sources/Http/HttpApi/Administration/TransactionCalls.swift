@@ -53,8 +53,7 @@ enum TransactionCalls {
         guard call.broker.image.usesOwnRecords else {
             throw ApiError(409, "a transaction can be prepared only after `strom cluster upgrade`")
         }
-        var request: PrepareTxnRequest = PrepareTxnRequest()
-        request.transactionalId = try call.subject()
+        var request: PrepareTxnRequest = .init(transactionalId: try call.subject())
         (request.producerId, request.producerEpoch) = try producer(of: call)
         try ask(request, about: request.transactionalId, call) { $0.errorCode }
         return .object([("prepared", .string(request.transactionalId))])
@@ -69,8 +68,7 @@ enum TransactionCalls {
     }
 
     private static func commit(_ call: ApiCall) throws -> JSON {
-        var request: EndTxnRequest = EndTxnRequest()
-        request.transactionalId = try call.subject()
+        var request: EndTxnRequest = .init(transactionalId: try call.subject())
         (request.producerId, request.producerEpoch) = try producer(of: call)
         request.committed = true
         try ask(request, about: request.transactionalId, call) { $0.errorCode }

@@ -87,11 +87,9 @@ struct CallerDialer: BrokerDialer {
         if !connection.offers(ActForClientRequest.self), broker.configuration.authorization == nil {
             return
         }
-        var request = ActForClientRequest()
-        request.principalType = caller.principal.type
-        request.principalName = caller.principal.name
-        request.groups = caller.principal.groups.encoded
-        request.clientHostAddress = caller.address.bytes
+        let request: ActForClientRequest = .init(
+            principalType: caller.principal.type, principalName: caller.principal.name,
+            clientHostAddress: caller.address.bytes, groups: caller.principal.groups.encoded)
         let code = ErrorCode(rawValue: try connection.ask(request).errorCode)
         guard code != .none else { return }
         throw .loginFailed(

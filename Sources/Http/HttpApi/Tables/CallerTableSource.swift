@@ -105,8 +105,7 @@ private final class CallerTableSource: TableSource {
     private func name(of partition: Int32) -> String { "partition \(partition) of \(topic.name)" }
 
     func describe(_ partition: Int32, withWrites: Bool) throws -> DescribeTableResponse.Partitions {
-        var request: DescribeTableRequest = DescribeTableRequest()
-        (request.topic, request.asksForWrites) = (topic.name, withWrites)
+        let request: DescribeTableRequest = .init(topic: topic.name, asksForWrites: withWrites)
         return try call.client.withLeader(of: partition, topic: request.topic) {
             broker, _ throws(ClientError) in
             let response: DescribeTableResponse = try broker.ask(request)
@@ -119,8 +118,7 @@ private final class CallerTableSource: TableSource {
     }
 
     func describe(at leader: Int32, withWrites: Bool) throws -> DescribeTableResponse {
-        var request: DescribeTableRequest = DescribeTableRequest()
-        (request.topic, request.asksForWrites) = (topic.name, withWrites)
+        let request: DescribeTableRequest = .init(topic: topic.name, asksForWrites: withWrites)
         let response: DescribeTableResponse = try call.client.ask(request, of: .broker(leader))
         try call.client.check(response.errorCode, "topic \(topic.name)", response.errorMessage)
         return response

@@ -17,9 +17,7 @@ package enum AddRaftVoter: Api {
         context.awaitQuorum {
             context.broker.quorumServer.answer(request, $0.give)
         } late: {
-            var response = AddRaftVoterResponse()
-            response.errorCode = ErrorCode.requestTimedOut.rawValue
-            return response
+            AddRaftVoterResponse(errorCode: ErrorCode.requestTimedOut.rawValue)
         }
     }
 }

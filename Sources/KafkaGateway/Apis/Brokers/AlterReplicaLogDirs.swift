@@ -31,10 +31,7 @@ package enum AlterReplicaLogDirs: Api {
                     continue
                 }
                 places[topic.name] = response.results.count
-                var entry = Entry()
-                entry.topicName = topic.name
-                entry.partitions = results
-                response.results.append(entry)
+                response.results.append(Entry(topicName: topic.name, partitions: results))
             }
         }
         return .reply(context.reply(response))

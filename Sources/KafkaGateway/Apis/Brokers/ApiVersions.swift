@@ -21,8 +21,7 @@ package enum ApiVersions: Api {
         _ request: ApiVersionsRequest, frame: inout MutableRawSpan, in context: RequestContext
     ) -> Outcome {
         if let refusal = refusal(of: request, in: context) {
-            var response = ApiVersionsResponse()
-            response.errorCode = refusal.rawValue
+            let response: ApiVersionsResponse = .init(errorCode: refusal.rawValue)
             return .reply(context.reply(response))
         }
         context.connection.clientSoftwareName = kept(request.clientSoftwareName)
@@ -58,8 +57,8 @@ package enum ApiVersions: Api {
     private static func kept(_ name: String) -> String { String(name.prefix(64)) }
 
     private static func response(to context: RequestContext) -> ApiVersionsResponse {
-        var response = ApiVersionsResponse()
-        response.apiKeys = context.loop.table.announced(to: context.connection, in: context.loop)
+        var response: ApiVersionsResponse = .init(
+            apiKeys: context.loop.table.announced(to: context.connection, in: context.loop))
         if context.connection.isFromPeer {
             response.incarnation = context.broker.incarnation
         }
@@ -71,22 +70,17 @@ package enum ApiVersions: Api {
             + [kraft, migration].filter { $0.1 > 0 }
         response.finalizedFeaturesEpoch = context.image.offset.rawValue
         response.finalizedFeatures = finalized.map { name, level in
-            var feature = ApiVersionsResponse.FinalizedFeatures()
-            feature.name = name
-            feature.minVersionLevel = level
-            feature.maxVersionLevel = level
-            return feature
+            ApiVersionsResponse.FinalizedFeatures(
+                name: name, maxVersionLevel: level, minVersionLevel: level)
         }
         let supported = SupportedFeature.announced(isMigrating: isMigrating)
         response.supportedFeatures =
             supported
             .filter { context.version >= 4 || $0.versions.lowerBound > 0 }
             .map { supported in
-                var feature = ApiVersionsResponse.SupportedFeatures()
-                feature.name = supported.name
-                feature.minVersion = supported.versions.lowerBound
-                feature.maxVersion = supported.versions.upperBound
-                return feature
+                ApiVersionsResponse.SupportedFeatures(
+                    name: supported.name, minVersion: supported.versions.lowerBound,
+                    maxVersion: supported.versions.upperBound)
             }
         return response
     }

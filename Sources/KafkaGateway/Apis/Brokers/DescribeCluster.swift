@@ -24,8 +24,7 @@ package enum DescribeCluster: Api {
     package static func begin(
         _ request: DescribeClusterRequest, frame: inout MutableRawSpan, in context: RequestContext
     ) -> Outcome {
-        var response = DescribeClusterResponse()
-        response.endpointType = request.endpointType
+        var response: DescribeClusterResponse = .init(endpointType: request.endpointType)
         let isForControllers = context.connection.isForControllers
         guard request.endpointType == (isForControllers ? controllers : brokers) else {
             let isKnown = [brokers, controllers].contains(request.endpointType)
@@ -91,11 +90,8 @@ package enum DescribeCluster: Api {
         return all.sorted { $0.id < $1.id }.compactMap { controller in
             let endpoint = controller.endpoints.first { $0.name == context.connection.listener }
             guard let endpoint else { return nil }
-            var entry = DescribeClusterResponse.Brokers()
-            entry.brokerId = controller.id
-            entry.host = endpoint.host
-            entry.port = Int32(endpoint.port)
-            return entry
+            return DescribeClusterResponse.Brokers(
+                brokerId: controller.id, host: endpoint.host, port: Int32(endpoint.port))
         }
     }
 
@@ -107,13 +103,9 @@ package enum DescribeCluster: Api {
             .sorted { $0.id < $1.id }
             .compactMap { broker in
                 guard let address = context.address(of: broker) else { return nil }
-                var entry = DescribeClusterResponse.Brokers()
-                entry.brokerId = address.id
-                entry.host = address.host
-                entry.port = address.port
-                entry.rack = address.rack
-                entry.isFenced = broker.isFenced
-                return entry
+                return DescribeClusterResponse.Brokers(
+                    brokerId: address.id, host: address.host, port: address.port,
+                    rack: address.rack, isFenced: broker.isFenced)
             }
     }
 }

@@ -27,9 +27,9 @@ package enum DescribeDiagnostics: Api {
             answer in
             diagnostics.readMetrics(upTo: limit) { answer.give($0) }
         } reply: { metrics in
-            var response = DescribeDiagnosticsResponse()
-            response.log = diagnostics.lines.bytes
-            response.metricsProblem = metrics?.problem ?? "the node did not read them in time"
+            var response: DescribeDiagnosticsResponse = .init(
+                log: diagnostics.lines.bytes,
+                metricsProblem: metrics?.problem ?? "the node did not read them in time")
             if let bytes = metrics?.bytes, !bytes.isEmpty {
                 response.metrics = Array(note.utf8) + bytes
             }

@@ -11,9 +11,9 @@ package enum DescribeHistory: Api {
     package static func begin(
         _ request: DescribeHistoryRequest, frame: inout MutableRawSpan, in context: RequestContext
     ) -> Outcome {
-        var response = DescribeHistoryResponse()
-        response.isKept = !context.broker.configuration.admin.listeners.isEmpty
-        response.samples = context.broker.history.samples(sinceMs: request.sinceMs)
+        let response: DescribeHistoryResponse = .init(
+            isKept: !context.broker.configuration.admin.listeners.isEmpty,
+            samples: context.broker.history.samples(sinceMs: request.sinceMs))
         return .reply(context.reply(response))
     }
 }

@@ -25,8 +25,7 @@ package enum DescribeLogDirs: Api {
         }
         var response = DescribeLogDirsResponse()
         response.results = context.broker.directories.statuses.map { directory in
-            var entry = Entry()
-            entry.logDir = directory.path
+            var entry: Entry = .init(logDir: directory.path)
             guard directory.isOnline, let space = directory.space else {
                 entry.errorCode = ErrorCode.kafkaStorageError.rawValue
                 return entry
@@ -56,16 +55,12 @@ package enum DescribeLogDirs: Api {
         var topics: [Entry.Topics] = []
         for row in wanted.sorted(by: { $0.replica.partition < $1.replica.partition }) {
             if topics.last?.name != row.replica.partition.topic {
-                var topic = Entry.Topics()
-                topic.name = row.replica.partition.topic
-                topics.append(topic)
+                topics.append(Entry.Topics(name: row.replica.partition.topic))
             }
-            var partition = Entry.Topics.Partitions()
-            partition.partitionIndex = row.replica.partition.partition.rawValue
-            partition.partitionSize = row.byteCount
-            partition.offsetLag = row.lag
-            partition.isFutureKey = row.isFuture
-            partition.storedBytes = row.replica.storedByteCount ?? -1
+            let partition: Entry.Topics.Partitions = .init(
+                partitionIndex: row.replica.partition.partition.rawValue,
+                partitionSize: row.byteCount, offsetLag: row.lag, isFutureKey: row.isFuture,
+                storedBytes: row.replica.storedByteCount ?? -1)
             topics[topics.count - 1].partitions.append(partition)
         }
         return topics

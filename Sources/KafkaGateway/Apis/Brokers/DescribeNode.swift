@@ -18,12 +18,11 @@ package enum DescribeNode: Api {
     package static func begin(
         _ request: DescribeNodeRequest, frame: inout MutableRawSpan, in context: RequestContext
     ) -> Outcome {
-        var response = DescribeNodeResponse()
-        response.nodeId = context.broker.nodeID
-        response.version = Version.number
-        response.nodesInMaintenance = context.image.nodes(listedBy: NodeMode.maintenanceSetting)
-        response.leavingNodes = context.image.nodes(listedBy: NodeMode.leavingSetting)
-        response.decommissionedNodes = context.image.decommissionedNodes
+        var response: DescribeNodeResponse = .init(
+            nodeId: context.broker.nodeID, version: Version.number,
+            nodesInMaintenance: context.image.nodes(listedBy: NodeMode.maintenanceSetting),
+            leavingNodes: context.image.nodes(listedBy: NodeMode.leavingSetting),
+            decommissionedNodes: context.image.decommissionedNodes)
         let lost = context.loop.lostVoters
         let brokers = context.image.brokers
         response.lostVoters = lost.keys.filter { brokers[$0]?.epoch == lost[$0] }.sorted()
@@ -40,16 +39,12 @@ package enum DescribeNode: Api {
         for kind in NodeAlert.Kind.allCases where !kind.isSuggestion {
             let alerts = context.broker.alerts.all(of: kind)
             guard !alerts.isEmpty else { continue }
-            var entry = DescribeNodeResponse.Kinds()
-            entry.name = kind.rawValue
-            entry.count = Int32(clamping: alerts.count)
+            var entry: DescribeNodeResponse.Kinds = .init(
+                name: kind.rawValue, count: Int32(clamping: alerts.count))
             entry.alerts = alerts.prefix(maxAlerts).map { alert in
-                var told = DescribeNodeResponse.Kinds.Alerts()
-                told.subject = alert.subject
-                told.problem = alert.problem
-                told.advice = alert.advice
-                told.stopsWrites = alert.stopsWrites
-                return told
+                DescribeNodeResponse.Kinds.Alerts(
+                    subject: alert.subject, problem: alert.problem, advice: alert.advice,
+                    stopsWrites: alert.stopsWrites)
             }
             response.kinds.append(entry)
         }
@@ -61,11 +56,8 @@ package enum DescribeNode: Api {
         NodeAlert.Kind.allCases.filter(\.isSuggestion)
             .flatMap { alerts.all(of: $0).prefix(maxAlerts) }
             .map { alert in
-                var told = DescribeNodeResponse.Suggestions()
-                told.kind = alert.kind.rawValue
-                told.problem = alert.problem
-                told.advice = alert.advice
-                return told
+                DescribeNodeResponse.Suggestions(
+                    kind: alert.kind.rawValue, problem: alert.problem, advice: alert.advice)
             }
     }
 }

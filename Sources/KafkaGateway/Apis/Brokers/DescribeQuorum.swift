@@ -34,8 +34,7 @@ package enum DescribeQuorum: Api {
         }
         var response = DescribeQuorumResponse()
         response.topics = request.topics.map { topic in
-            var entry = DescribeQuorumResponse.Topics()
-            entry.topicName = topic.topicName
+            var entry: DescribeQuorumResponse.Topics = .init(topicName: topic.topicName)
             entry.partitions = topic.partitions.map { partition in
                 topic.topicName == TopicName.clusterMetadata && partition.partitionIndex == 0
                     ? described : unknown(partition.partitionIndex)
@@ -43,20 +42,17 @@ package enum DescribeQuorum: Api {
             return entry
         }
         response.nodes = quorum.voters.compactMap { voter in
-            var node = DescribeQuorumResponse.Nodes()
-            node.nodeId = voter.id
-            node.listeners = listeners(of: voter.id, in: quorum, context)
+            let node: DescribeQuorumResponse.Nodes = .init(
+                nodeId: voter.id, listeners: listeners(of: voter.id, in: quorum, context))
             return node.listeners.isEmpty ? nil : node
         }
         return .reply(context.reply(response))
     }
 
     private static func unknown(_ index: Int32) -> Partition {
-        var partition = Partition()
-        partition.partitionIndex = index
-        partition.errorCode = ErrorCode.unknownTopicOrPartition.rawValue
-        partition.errorMessage = ClusterError.unknownTopic(name: nil).message
-        return partition
+        Partition(
+            partitionIndex: index, errorCode: ErrorCode.unknownTopicOrPartition.rawValue,
+            errorMessage: ClusterError.unknownTopic(name: nil).message)
     }
 
     private typealias Listener = DescribeQuorumResponse.Nodes.Listeners
@@ -68,11 +64,7 @@ package enum DescribeQuorum: Api {
         of voter: Int32, in quorum: QuorumDescription, _ context: RequestContext
     ) -> [Listener] {
         func listener(_ name: String, _ host: String, _ port: UInt16) -> Listener {
-            var listener = Listener()
-            listener.name = name
-            listener.host = host
-            listener.port = port
-            return listener
+            Listener(name: name, host: host, port: port)
         }
         let endpoints = quorum.endpoints[voter] ?? []
         let names = context.loop.configuration.controllerListenerNames
@@ -91,22 +83,18 @@ extension DescribeQuorum.Partition {
         leaderEpoch = quorum.epoch.rawValue
         highWatermark = quorum.highWatermark.rawValue
         currentVoters = quorum.voters.map { member in
-            var voter = CurrentVoters()
-            voter.replicaId = member.id
-            voter.replicaDirectoryId = member.directory
-            voter.logEndOffset = member.endOffset.rawValue
-            voter.lastFetchTimestamp = member.lastFetch.rawValue
-            voter.lastCaughtUpTimestamp = member.lastCaughtUp.rawValue
-            return voter
+            CurrentVoters(
+                replicaId: member.id, replicaDirectoryId: member.directory,
+                logEndOffset: member.endOffset.rawValue,
+                lastFetchTimestamp: member.lastFetch.rawValue,
+                lastCaughtUpTimestamp: member.lastCaughtUp.rawValue)
         }
         observers = quorum.observers.map { member in
-            var observer = Observers()
-            observer.replicaId = member.id
-            observer.replicaDirectoryId = member.directory
-            observer.logEndOffset = member.endOffset.rawValue
-            observer.lastFetchTimestamp = member.lastFetch.rawValue
-            observer.lastCaughtUpTimestamp = member.lastCaughtUp.rawValue
-            return observer
+            Observers(
+                replicaId: member.id, replicaDirectoryId: member.directory,
+                logEndOffset: member.endOffset.rawValue,
+                lastFetchTimestamp: member.lastFetch.rawValue,
+                lastCaughtUpTimestamp: member.lastCaughtUp.rawValue)
         }
     }
 }

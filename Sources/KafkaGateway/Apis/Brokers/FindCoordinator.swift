@@ -132,8 +132,7 @@ package enum FindCoordinator: Api {
     private static func told(_ location: CoordinatorLocation, _ key: String)
         -> FindCoordinatorResponse.Coordinators
     {
-        var told = FindCoordinatorResponse.Coordinators()
-        told.key = key
+        var told: FindCoordinatorResponse.Coordinators = .init(key: key)
         switch location {
         case .broker(let address):
             told.nodeId = address.id

@@ -15,9 +15,7 @@ package enum RemoveRaftVoter: Api {
         context.awaitQuorum {
             context.broker.quorumServer.answer(request, $0.give)
         } late: {
-            var response = RemoveRaftVoterResponse()
-            response.errorCode = ErrorCode.requestTimedOut.rawValue
-            return response
+            RemoveRaftVoterResponse(errorCode: ErrorCode.requestTimedOut.rawValue)
         }
     }
 }

@@ -27,9 +27,6 @@ package enum UnregisterBroker: Api {
     }
 
     private static func response(_ code: ErrorCode, _ message: String) -> UnregisterBrokerResponse {
-        var response = UnregisterBrokerResponse()
-        response.errorCode = code.rawValue
-        response.errorMessage = message
-        return response
+        UnregisterBrokerResponse(errorCode: code.rawValue, errorMessage: message)
     }
 }

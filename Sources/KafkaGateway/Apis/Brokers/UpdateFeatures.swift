@@ -114,8 +114,7 @@ package enum UpdateFeatures: Api {
                     + $0.message
             })
         response.results = zip(features, errors).map { feature, error in
-            var result = UpdateFeaturesResponse.Results()
-            result.feature = feature
+            var result: UpdateFeaturesResponse.Results = .init(feature: feature)
             let code = error?.code ?? (refused == nil ? .none : .featureUpdateFailed)
             result.errorCode = code.rawValue
             result.errorMessage = code == .none ? "NONE" : error?.message
@@ -125,10 +124,7 @@ package enum UpdateFeatures: Api {
     }
 
     private static func refusal(_ code: ErrorCode, _ message: String?) -> UpdateFeaturesResponse {
-        var response = UpdateFeaturesResponse()
-        response.errorCode = code.rawValue
-        response.errorMessage = message
-        return response
+        UpdateFeaturesResponse(errorCode: code.rawValue, errorMessage: message)
     }
 }
 

@@ -50,12 +50,9 @@ package enum AlterConfigs: Api {
     private static func response(_ results: [ConfigAlteration.Result]) -> AlterConfigsResponse {
         var response = AlterConfigsResponse()
         response.responses = results.map { result in
-            var entry = AlterConfigsResponse.Responses()
-            entry.resourceType = result.type
-            entry.resourceName = result.name
-            entry.errorCode = result.code.rawValue
-            entry.errorMessage = result.message
-            return entry
+            AlterConfigsResponse.Responses(
+                errorCode: result.code.rawValue, errorMessage: result.message,
+                resourceType: result.type, resourceName: result.name)
         }
         return response
     }

@@ -29,9 +29,8 @@ package enum DescribeConfigs: Api {
         }
         var response = DescribeConfigsResponse()
         response.results = resources.enumerated().map { position, resource in
-            var entry = Entry()
-            entry.resourceType = resource.resourceType
-            entry.resourceName = resource.resourceName
+            var entry: Entry = .init(
+                resourceType: resource.resourceType, resourceName: resource.resourceName)
             do throws(ClusterError) {
                 guard position < described else {
                     throw .policyViolation("Too many resources; ask for fewer at a time.")
@@ -115,21 +114,15 @@ package enum DescribeConfigs: Api {
         _ resolved: ResolvedSetting, _ request: DescribeConfigsRequest
     ) -> Entry.Configs {
         let setting = resolved.setting
-        var config = Entry.Configs()
-        config.name = setting.name
-        config.value = resolved.value
-        config.readOnly = setting.update == .readOnly
-        config.configSource = resolved.source.rawValue
-        config.isSensitive = setting.isSensitive
-        config.configType = setting.kind.rawValue
-        config.documentation = request.includeDocumentation ? setting.summary : nil
+        var config: Entry.Configs = .init(
+            name: setting.name, value: resolved.value, readOnly: setting.update == .readOnly,
+            configSource: resolved.source.rawValue, isSensitive: setting.isSensitive,
+            configType: setting.kind.rawValue,
+            documentation: request.includeDocumentation ? setting.summary : nil)
         guard request.includeSynonyms else { return config }
         config.synonyms = resolved.synonyms.map { synonym in
-            var entry = Entry.Configs.Synonyms()
-            entry.name = synonym.name
-            entry.value = synonym.value
-            entry.source = synonym.source.rawValue
-            return entry
+            Entry.Configs.Synonyms(
+                name: synonym.name, value: synonym.value, source: synonym.source.rawValue)
         }
         return config
     }

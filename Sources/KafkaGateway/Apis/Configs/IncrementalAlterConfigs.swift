@@ -63,12 +63,9 @@ package enum IncrementalAlterConfigs: Api {
     ) -> IncrementalAlterConfigsResponse {
         var response = IncrementalAlterConfigsResponse()
         response.responses = results.map { result in
-            var entry = IncrementalAlterConfigsResponse.Responses()
-            entry.resourceType = result.type
-            entry.resourceName = result.name
-            entry.errorCode = result.code.rawValue
-            entry.errorMessage = result.message
-            return entry
+            IncrementalAlterConfigsResponse.Responses(
+                errorCode: result.code.rawValue, errorMessage: result.message,
+                resourceType: result.type, resourceName: result.name)
         }
         return response
     }

@@ -30,10 +30,8 @@ package enum ListConfigResources: Api {
         }
         response.configResources = resources.flatMap { kind, names in
             names.map { name in
-                var entry = ListConfigResourcesResponse.ConfigResources()
-                entry.resourceName = name
-                entry.resourceType = kind.rawValue
-                return entry
+                ListConfigResourcesResponse.ConfigResources(
+                    resourceName: name, resourceType: kind.rawValue)
             }
         }
         return .reply(context.reply(response))

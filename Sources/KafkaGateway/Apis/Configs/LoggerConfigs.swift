@@ -15,12 +15,9 @@ enum LoggerConfigs {
         try check(broker, in: context)
         return context.loop.levels.all.filter { names?.contains($0.part) ?? true }.map {
             part, level in
-            var config = DescribeConfigsResponse.Results.Configs()
-            config.name = part
-            config.value = level
-            config.configSource = ConfigSource.brokerLogger.rawValue
-            config.configType = Setting.Kind.string.rawValue
-            return config
+            DescribeConfigsResponse.Results.Configs(
+                name: part, value: level, configSource: ConfigSource.brokerLogger.rawValue,
+                configType: Setting.Kind.string.rawValue)
         }
     }
 

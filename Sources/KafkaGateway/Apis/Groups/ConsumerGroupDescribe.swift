@@ -29,8 +29,7 @@ package enum ConsumerGroupDescribe: Api {
     }
 
     private static func entry(_ id: String, _ context: RequestContext) -> Entry {
-        var entry = Entry()
-        entry.groupId = id
+        var entry: Entry = .init(groupId: id)
         do throws(GroupError) {
             try context.requireConsumerProtocol()
             let partition: OffsetsPartition = try context.namedGroup(id)
@@ -52,28 +51,22 @@ package enum ConsumerGroupDescribe: Api {
     private static func member(
         _ member: ConsumerGroup.Member, of group: ConsumerGroup, _ context: RequestContext
     ) -> Entry.Members {
-        var entry = Entry.Members()
-        entry.memberId = member.id
-        entry.instanceId = member.instanceID
-        entry.rackId = member.rackID
-        entry.memberEpoch = member.epoch
-        entry.clientId = member.clientID
-        entry.clientHost = member.clientHost
-        entry.subscribedTopicNames = member.topicNames.sorted()
-        entry.subscribedTopicRegex = member.topicRegex ?? ""
+        var entry: Entry.Members = .init(
+            memberId: member.id, instanceId: member.instanceID, rackId: member.rackID,
+            memberEpoch: member.epoch, clientId: member.clientID, clientHost: member.clientHost,
+            subscribedTopicNames: member.topicNames.sorted(),
+            subscribedTopicRegex: member.topicRegex ?? "")
         for (topicID, partitions) in member.assigned.sorted {
-            var topic = Entry.Members.Assignment.TopicPartitions()
-            topic.topicId = topicID
-            topic.topicName = context.image.topics[topicID]?.name ?? ""
-            topic.partitions = partitions
-            entry.assignment.topicPartitions.append(topic)
+            entry.assignment.topicPartitions.append(
+                Entry.Members.Assignment.TopicPartitions(
+                    topicId: topicID, topicName: context.image.topics[topicID]?.name ?? "",
+                    partitions: partitions))
         }
         for (topicID, partitions) in (group.targets[member.id] ?? PartitionSet()).sorted {
-            var topic = Entry.Members.TargetAssignment.TopicPartitions()
-            topic.topicId = topicID
-            topic.topicName = context.image.topics[topicID]?.name ?? ""
-            topic.partitions = partitions
-            entry.targetAssignment.topicPartitions.append(topic)
+            entry.targetAssignment.topicPartitions.append(
+                Entry.Members.TargetAssignment.TopicPartitions(
+                    topicId: topicID, topicName: context.image.topics[topicID]?.name ?? "",
+                    partitions: partitions))
         }
         entry.memberType = member.classic == nil ? 1 : 0
         return entry

@@ -89,17 +89,14 @@ package enum ConsumerGroupHeartbeat: Api {
     private static func response(_ answer: ConsumerHeartbeatAnswer)
         -> ConsumerGroupHeartbeatResponse
     {
-        var response = ConsumerGroupHeartbeatResponse()
-        response.memberId = answer.memberID
-        response.memberEpoch = answer.epoch
-        response.heartbeatIntervalMs = answer.heartbeatIntervalMs
+        var response: ConsumerGroupHeartbeatResponse = .init(
+            memberId: answer.memberID, memberEpoch: answer.epoch,
+            heartbeatIntervalMs: answer.heartbeatIntervalMs)
         response.assignment = answer.assignment.map { assigned in
             var assignment = ConsumerGroupHeartbeatResponse.Assignment()
             assignment.topicPartitions = assigned.sorted.map { topicID, partitions in
-                var topic = ConsumerGroupHeartbeatResponse.Assignment.TopicPartitions()
-                topic.topicId = topicID
-                topic.partitions = partitions
-                return topic
+                ConsumerGroupHeartbeatResponse.Assignment.TopicPartitions(
+                    topicId: topicID, partitions: partitions)
             }
             return assignment
         }
@@ -109,10 +106,7 @@ package enum ConsumerGroupHeartbeat: Api {
     private static func refusal(_ code: ErrorCode, _ message: String?)
         -> ConsumerGroupHeartbeatResponse
     {
-        var response = ConsumerGroupHeartbeatResponse()
-        response.errorCode = code.rawValue
-        response.errorMessage = message
-        return response
+        ConsumerGroupHeartbeatResponse(errorCode: code.rawValue, errorMessage: message)
     }
 
     /// The sentence that comes with a refusal, as in Kafka.

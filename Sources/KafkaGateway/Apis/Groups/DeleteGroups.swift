@@ -54,8 +54,7 @@ package enum DeleteGroups: Api {
         var response = DeleteGroupsResponse()
         var goals: [AwaitedRecords<DeleteGroupsResponse>.Goal] = []
         response.results = ids.map { id in
-            var row = DeleteGroupsResponse.Results()
-            row.groupId = id
+            var row: DeleteGroupsResponse.Results = .init(groupId: id)
             do throws(GroupError) {
                 let partition = try context.groups(of: id)
                 if !context.image.hasShareGroups, (try? partition.shareGroup(id)) != nil {

@@ -35,8 +35,7 @@ package enum DescribeGroups: Api {
     private static func row(_ id: String, _ context: RequestContext)
         -> DescribeGroupsResponse.Groups
     {
-        var row = DescribeGroupsResponse.Groups()
-        row.groupId = id
+        var row: DescribeGroupsResponse.Groups = .init(groupId: id)
         do throws(GroupError) {
             let partition: OffsetsPartition = try context.groups(of: id)
             guard let group = try partition.classicGroup(id) else {
@@ -56,16 +55,11 @@ package enum DescribeGroups: Api {
         -> DescribeGroupsResponse.Groups.Rebalances
     {
         let cause: RebalanceCause = rebalance.cause
-        var entry = DescribeGroupsResponse.Groups.Rebalances()
-        entry.timeMs = rebalance.time.rawValue
-        entry.cause = cause.kind.rawValue
-        entry.explanation = cause.kind.explanation
-        entry.memberId = cause.member?.id
-        entry.instanceId = cause.member?.instanceID
-        entry.clientId = cause.member?.clientID
-        entry.clientHost = cause.member?.clientHost
-        entry.reason = cause.reason
-        return entry
+        return DescribeGroupsResponse.Groups.Rebalances(
+            timeMs: rebalance.time.rawValue, cause: cause.kind.rawValue,
+            explanation: cause.kind.explanation, memberId: cause.member?.id,
+            instanceId: cause.member?.instanceID, clientId: cause.member?.clientID,
+            clientHost: cause.member?.clientHost, reason: cause.reason)
     }
 
     /// Until a rebalance is complete members are shown without metadata and assignment.
@@ -76,14 +70,11 @@ package enum DescribeGroups: Api {
         row.protocolType = group.protocolType ?? ""
         row.protocolData = isStable ? group.protocolName ?? "" : ""
         row.members = group.members.map { member in
-            var entry = DescribeGroupsResponse.Groups.Members()
-            entry.memberId = member.id
-            entry.groupInstanceId = member.instanceID
-            entry.clientId = member.clientID
-            entry.clientHost = member.clientHost
-            entry.memberMetadata = isStable ? member.metadata(for: group.protocolName) : []
-            entry.memberAssignment = isStable ? member.assignment : []
-            return entry
+            DescribeGroupsResponse.Groups.Members(
+                memberId: member.id, groupInstanceId: member.instanceID, clientId: member.clientID,
+                clientHost: member.clientHost,
+                memberMetadata: isStable ? member.metadata(for: group.protocolName) : [],
+                memberAssignment: isStable ? member.assignment : [])
         }
     }
 }

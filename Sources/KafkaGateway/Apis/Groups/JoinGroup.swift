@@ -85,19 +85,12 @@ package enum JoinGroup: Api {
     }
 
     private static func response(_ answer: JoinAnswer) -> JoinGroupResponse {
-        var response = JoinGroupResponse()
-        response.generationId = answer.generation
-        response.protocolType = answer.protocolType
-        response.protocolName = answer.protocolName
-        response.leader = answer.leaderID
-        response.skipAssignment = answer.skipAssignment
-        response.memberId = answer.memberID
+        var response: JoinGroupResponse = .init(
+            generationId: answer.generation, protocolType: answer.protocolType,
+            protocolName: answer.protocolName, leader: answer.leaderID,
+            skipAssignment: answer.skipAssignment, memberId: answer.memberID)
         response.members = answer.members.map { id, instanceID, metadata in
-            var member = JoinGroupResponse.Members()
-            member.memberId = id
-            member.groupInstanceId = instanceID
-            member.metadata = metadata
-            return member
+            JoinGroupResponse.Members(memberId: id, groupInstanceId: instanceID, metadata: metadata)
         }
         return response
     }
@@ -105,10 +98,8 @@ package enum JoinGroup: Api {
     private static func refusal(
         _ error: GroupError, _ memberID: String, _ version: Int16
     ) -> JoinGroupResponse {
-        var response = JoinGroupResponse()
-        response.errorCode = error.code.rawValue
-        response.generationId = -1
-        response.protocolName = version >= 7 ? nil : ""
+        var response: JoinGroupResponse = .init(
+            errorCode: error.code.rawValue, generationId: -1, protocolName: version >= 7 ? nil : "")
         switch error {
         case .memberIDRequired(let fresh): response.memberId = fresh
         case .groupFull: response.memberId = ""

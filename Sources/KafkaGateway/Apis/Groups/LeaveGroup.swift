@@ -48,18 +48,13 @@ package enum LeaveGroup: Api {
             return response
         }
         response.members = zip(named, codes).map { name, code in
-            var member = LeaveGroupResponse.Members()
-            member.memberId = name.memberID
-            member.groupInstanceId = name.instanceID
-            member.errorCode = code
-            return member
+            LeaveGroupResponse.Members(
+                memberId: name.memberID, groupInstanceId: name.instanceID, errorCode: code)
         }
         return response
     }
 
     private static func refusal(_ error: GroupError) -> LeaveGroupResponse {
-        var response = LeaveGroupResponse()
-        response.errorCode = error.code.rawValue
-        return response
+        LeaveGroupResponse(errorCode: error.code.rawValue)
     }
 }

@@ -48,11 +48,8 @@ package enum ListGroups: Api {
     }
 
     private static func row(_ group: GroupListing) -> ListGroupsResponse.Groups {
-        var row = ListGroupsResponse.Groups()
-        row.groupId = group.id
-        row.protocolType = group.protocolType
-        row.groupState = group.state
-        row.groupType = group.type
-        return row
+        ListGroupsResponse.Groups(
+            groupId: group.id, protocolType: group.protocolType, groupState: group.state,
+            groupType: group.type)
     }
 }

@@ -16,11 +16,10 @@ package enum OffsetDelete: Api {
     ) -> Outcome {
         var response = OffsetDeleteResponse()
         response.topics = request.topics.map { asked in
-            var topic = OffsetDeleteResponse.Topics()
-            topic.name = asked.name
+            var topic: OffsetDeleteResponse.Topics = .init(name: asked.name)
             topic.partitions = asked.partitions.map { partition in
-                var row = OffsetDeleteResponse.Topics.Partitions()
-                row.partitionIndex = partition.partitionIndex
+                var row: OffsetDeleteResponse.Topics.Partitions = .init(
+                    partitionIndex: partition.partitionIndex)
                 let isKnown =
                     context.image.topics[asked.name]?.partition(partition.partitionIndex) != nil
                 row.errorCode = (isKnown ? ErrorCode.none : .unknownTopicOrPartition).rawValue
@@ -62,8 +61,6 @@ package enum OffsetDelete: Api {
     }
 
     private static func refusal(_ error: GroupError) -> OffsetDeleteResponse {
-        var response = OffsetDeleteResponse()
-        response.errorCode = error.code.rawValue
-        return response
+        OffsetDeleteResponse(errorCode: error.code.rawValue)
     }
 }

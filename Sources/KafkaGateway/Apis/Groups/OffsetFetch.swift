@@ -71,16 +71,13 @@ package enum OffsetFetch: Api {
         let told = groups[0]
         response.errorCode = told.errorCode
         response.topics = told.topics.map { topic in
-            var old = OffsetFetchResponse.Topics()
-            old.name = topic.name
+            var old: OffsetFetchResponse.Topics = .init(name: topic.name)
             old.partitions = topic.partitions.map { partition in
-                var row = OffsetFetchResponse.Topics.Partitions()
-                row.partitionIndex = partition.partitionIndex
-                row.committedOffset = partition.committedOffset
-                row.committedLeaderEpoch = partition.committedLeaderEpoch
-                row.metadata = partition.metadata
-                row.errorCode = partition.errorCode
-                return row
+                OffsetFetchResponse.Topics.Partitions(
+                    partitionIndex: partition.partitionIndex,
+                    committedOffset: partition.committedOffset,
+                    committedLeaderEpoch: partition.committedLeaderEpoch,
+                    metadata: partition.metadata, errorCode: partition.errorCode)
             }
             return old
         }
@@ -92,14 +89,10 @@ package enum OffsetFetch: Api {
 
     /// A request of the versions before several groups.
     private static func single(_ request: OffsetFetchRequest) -> Asked {
-        var asked = Asked()
-        asked.groupId = request.groupId
+        var asked: Asked = .init(groupId: request.groupId)
         asked.topics = request.topics.map { topics in
             topics.map { topic in
-                var one = Asked.Topics()
-                one.name = topic.name
-                one.partitionIndexes = topic.partitionIndexes
-                return one
+                Asked.Topics(name: topic.name, partitionIndexes: topic.partitionIndexes)
             }
         }
         return asked
@@ -110,15 +103,10 @@ package enum OffsetFetch: Api {
         _ request: OffsetFetchRequest, _ code: Int16
     ) -> [OffsetFetchResponse.Topics] {
         (request.topics ?? []).map { topic in
-            var refused = OffsetFetchResponse.Topics()
-            refused.name = topic.name
+            var refused: OffsetFetchResponse.Topics = .init(name: topic.name)
             refused.partitions = topic.partitionIndexes.map { index in
-                var row = OffsetFetchResponse.Topics.Partitions()
-                row.partitionIndex = index
-                row.committedOffset = -1
-                row.metadata = ""
-                row.errorCode = code
-                return row
+                OffsetFetchResponse.Topics.Partitions(
+                    partitionIndex: index, committedOffset: -1, metadata: "", errorCode: code)
             }
             return refused
         }
@@ -130,8 +118,7 @@ package enum OffsetFetch: Api {
         _ goals: inout [AwaitedRecords<OffsetFetchResponse>.Goal],
         _ context: RequestContext
     ) -> GroupResponse {
-        var told = GroupResponse()
-        told.groupId = asked.groupId
+        var told: GroupResponse = .init(groupId: asked.groupId)
         do throws(GroupError) {
             let wanted = asked.topics?.flatMap { places(of: $0, context) }
             let partition = try context.groups(of: asked.groupId)
@@ -212,12 +199,9 @@ package enum OffsetFetch: Api {
     private static func row(
         _ index: Int32, _ offset: FetchedOffset, _ code: ErrorCode = .none
     ) -> GroupResponse.Topics.Partitions {
-        var row = GroupResponse.Topics.Partitions()
-        row.partitionIndex = index
-        row.committedOffset = -1
-        row.committedLeaderEpoch = -1
-        row.metadata = ""
-        row.errorCode = code.rawValue
+        var row: GroupResponse.Topics.Partitions = .init(
+            partitionIndex: index, committedOffset: -1, committedLeaderEpoch: -1, metadata: "",
+            errorCode: code.rawValue)
         switch offset {
         case .nothing: break
         case .unstable: row.errorCode = ErrorCode.unstableOffsetCommit.rawValue

@@ -54,16 +54,12 @@ package enum SyncGroup: Api {
     }
 
     private static func response(_ answer: SyncAnswer) -> SyncGroupResponse {
-        var response = SyncGroupResponse()
-        response.protocolType = answer.protocolType
-        response.protocolName = answer.protocolName
-        response.assignment = answer.assignment
-        return response
+        SyncGroupResponse(
+            protocolType: answer.protocolType, protocolName: answer.protocolName,
+            assignment: answer.assignment)
     }
 
     private static func refusal(_ error: GroupError) -> SyncGroupResponse {
-        var response = SyncGroupResponse()
-        response.errorCode = error.code.rawValue
-        return response
+        SyncGroupResponse(errorCode: error.code.rawValue)
     }
 }

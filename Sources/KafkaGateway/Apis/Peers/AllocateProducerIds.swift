@@ -16,9 +16,9 @@ package enum AllocateProducerIds: Api {
         do throws(ClusterError) {
             let decision = try context.broker.controller.allocateProducerIDs(
                 for: request.brokerId, epoch: request.brokerEpoch, now: context.loop.wallTime)
-            var response = AllocateProducerIdsResponse()
-            response.producerIdStart = decision.value
-            response.producerIdLen = Int32(Controller.producerIDBlockSize)
+            let response: AllocateProducerIdsResponse = .init(
+                producerIdStart: decision.value,
+                producerIdLen: Int32(Controller.producerIDBlockSize))
             return AwaitedImage.outcome(
                 response, at: decision.offset, late: refusal(.requestTimedOut), in: context)
         } catch {
@@ -27,8 +27,6 @@ package enum AllocateProducerIds: Api {
     }
 
     private static func refusal(_ code: ErrorCode) -> AllocateProducerIdsResponse {
-        var response = AllocateProducerIdsResponse()
-        response.errorCode = code.rawValue
-        return response
+        AllocateProducerIdsResponse(errorCode: code.rawValue)
     }
 }

@@ -25,8 +25,6 @@ package enum AlterPartition: Api {
     }
 
     private static func refusal(_ code: ErrorCode) -> AlterPartitionResponse {
-        var response = AlterPartitionResponse()
-        response.errorCode = code.rawValue
-        return response
+        AlterPartitionResponse(errorCode: code.rawValue)
     }
 }

@@ -24,8 +24,6 @@ package enum AssignReplicasToDirs: Api {
     }
 
     private static func refusal(_ code: ErrorCode) -> AssignReplicasToDirsResponse {
-        var response = AssignReplicasToDirsResponse()
-        response.errorCode = code.rawValue
-        return response
+        AssignReplicasToDirsResponse(errorCode: code.rawValue)
     }
 }

@@ -15,9 +15,7 @@ package enum BeginQuorumEpoch: Api {
         context.awaitQuorum {
             context.broker.quorumServer.answer(request, $0.give)
         } late: {
-            var response = BeginQuorumEpochResponse()
-            response.errorCode = ErrorCode.requestTimedOut.rawValue
-            return response
+            BeginQuorumEpochResponse(errorCode: ErrorCode.requestTimedOut.rawValue)
         }
     }
 }

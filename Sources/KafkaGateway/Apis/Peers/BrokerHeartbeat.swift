@@ -26,10 +26,9 @@ package enum BrokerHeartbeat: Api {
             let decision = try context.broker.controller.answer(
                 heartbeat, at: context.loop.now,
                 now: context.loop.wallTime)
-            var response = BrokerHeartbeatResponse()
-            response.isCaughtUp = decision.value.isCaughtUp
-            response.isFenced = decision.value.isFenced
-            response.shouldShutDown = decision.value.mayEnd
+            var response: BrokerHeartbeatResponse = .init(
+                isCaughtUp: decision.value.isCaughtUp, isFenced: decision.value.isFenced,
+                shouldShutDown: decision.value.mayEnd)
             if heartbeat.disks != .sound { response.metadataOffset = decision.offset.rawValue }
             return AwaitedImage.outcome(
                 response, at: decision.offset, late: refusal(.requestTimedOut), in: context)
@@ -39,8 +38,6 @@ package enum BrokerHeartbeat: Api {
     }
 
     private static func refusal(_ code: ErrorCode) -> BrokerHeartbeatResponse {
-        var response = BrokerHeartbeatResponse()
-        response.errorCode = code.rawValue
-        return response
+        BrokerHeartbeatResponse(errorCode: code.rawValue)
     }
 }

@@ -37,9 +37,6 @@ package enum BrokerRegistration: Api {
     private static func response(
         _ code: ErrorCode, epoch: Int64 = -1
     ) -> BrokerRegistrationResponse {
-        var response = BrokerRegistrationResponse()
-        response.errorCode = code.rawValue
-        response.brokerEpoch = epoch
-        return response
+        BrokerRegistrationResponse(errorCode: code.rawValue, brokerEpoch: epoch)
     }
 }

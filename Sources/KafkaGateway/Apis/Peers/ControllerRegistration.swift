@@ -27,9 +27,6 @@ package enum ControllerRegistration: Api {
     private static func response(
         _ code: ErrorCode, _ message: String?
     ) -> ControllerRegistrationResponse {
-        var response = ControllerRegistrationResponse()
-        response.errorCode = code.rawValue
-        response.errorMessage = message
-        return response
+        ControllerRegistrationResponse(errorCode: code.rawValue, errorMessage: message)
     }
 }

@@ -15,9 +15,7 @@ package enum EndQuorumEpoch: Api {
         context.awaitQuorum {
             context.broker.quorumServer.answer(request, $0.give)
         } late: {
-            var response = EndQuorumEpochResponse()
-            response.errorCode = ErrorCode.requestTimedOut.rawValue
-            return response
+            EndQuorumEpochResponse(errorCode: ErrorCode.requestTimedOut.rawValue)
         }
     }
 }

@@ -59,9 +59,7 @@ package enum Envelope: Api {
     }
 
     private static func refusal(_ code: ErrorCode) -> EnvelopeResponse {
-        var response = EnvelopeResponse()
-        response.errorCode = code.rawValue
-        return response
+        EnvelopeResponse(errorCode: code.rawValue)
     }
 
     /// Wraps the inner response, without its length prefix, in an Envelope response.
@@ -78,8 +76,7 @@ package enum Envelope: Api {
         }
         // No broker forwards a fetch.
         guard reply.slices.isEmpty else { return header.reply(refusal(.invalidRequest)) }
-        var response = EnvelopeResponse()
-        response.responseData = reply.contents
+        let response: EnvelopeResponse = .init(responseData: reply.contents)
         return header.reply(response)
     }
 

@@ -15,9 +15,7 @@ package enum FetchSnapshot: Api {
         context.awaitQuorum {
             context.broker.quorumServer.answer(request, $0.give)
         } late: {
-            var response = FetchSnapshotResponse()
-            response.errorCode = ErrorCode.requestTimedOut.rawValue
-            return response
+            FetchSnapshotResponse(errorCode: ErrorCode.requestTimedOut.rawValue)
         }
     }
 }

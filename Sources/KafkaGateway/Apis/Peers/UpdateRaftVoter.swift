@@ -13,9 +13,7 @@ package enum UpdateRaftVoter: Api {
         context.awaitQuorum {
             context.broker.quorumServer.answer(request, $0.give)
         } late: {
-            var response = UpdateRaftVoterResponse()
-            response.errorCode = ErrorCode.requestTimedOut.rawValue
-            return response
+            UpdateRaftVoterResponse(errorCode: ErrorCode.requestTimedOut.rawValue)
         }
     }
 }

@@ -16,9 +16,7 @@ package enum Vote: Api {
         context.awaitQuorum {
             context.broker.quorumServer.answer(request, $0.give)
         } late: {
-            var response = VoteResponse()
-            response.errorCode = ErrorCode.requestTimedOut.rawValue
-            return response
+            VoteResponse(errorCode: ErrorCode.requestTimedOut.rawValue)
         }
     }
 }

@@ -61,17 +61,17 @@ package enum ShareAcknowledge: Api {
             guard acknowledgements.settle(isLast: loop.isDue(deadline), in: loop) else {
                 return nil
             }
-            var response = ShareAcknowledgeResponse()
-            response.acquisitionLockTimeoutMs = Int32(clamping: call.rules.lockMs)
+            var response: ShareAcknowledgeResponse = .init(
+                acquisitionLockTimeoutMs: Int32(clamping: call.rules.lockMs))
             for part in acknowledgements.parts {
                 if response.responses.last?.topicId != part.target.topicID {
                     response.responses.append(.init())
                     response.responses[response.responses.count - 1].topicId = part.target.topicID
                 }
-                var entry = ShareAcknowledgeResponse.Responses.Partitions()
-                entry.partitionIndex = part.target.partition
-                entry.errorCode = part.failure?.code.rawValue ?? 0
-                entry.errorMessage = part.failure?.message
+                var entry: ShareAcknowledgeResponse.Responses.Partitions = .init(
+                    partitionIndex: part.target.partition,
+                    errorCode: part.failure?.code.rawValue ?? 0, errorMessage: part.failure?.message
+                )
                 (entry.currentLeader.leaderId, entry.currentLeader.leaderEpoch) = call.leader(
                     of: part.target, after: part.failure, &response.nodeEndpoints)
                 response.responses[response.responses.count - 1].partitions.append(entry)

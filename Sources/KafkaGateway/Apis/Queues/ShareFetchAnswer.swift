@@ -60,9 +60,8 @@ struct ShareFetchAnswer {
         if entries.count > 2 { entries = entries.sorted { $0.target.topicID < $1.target.topicID } }
         for var entry in entries {
             if response.responses.last?.topicId != entry.target.topicID {
-                var topic = ShareFetchResponse.Responses()
-                topic.topicId = entry.target.topicID
-                response.responses.append(topic)
+                response.responses.append(
+                    ShareFetchResponse.Responses(topicId: entry.target.topicID))
             }
             entry.partition.partitionIndex = entry.target.partition
             entry.partition.currentLeader.leaderId = entry.leader.id

@@ -36,14 +36,11 @@ package enum AlterClientQuotas: Api {
     ) -> AlterClientQuotasResponse {
         var response = AlterClientQuotasResponse()
         response.entries = zip(request.entries, errors).map { asked, error in
-            var entry = AlterClientQuotasResponse.Entries()
-            entry.errorCode = (error?.code ?? otherwise).rawValue
-            entry.errorMessage = error?.message
+            var entry: AlterClientQuotasResponse.Entries = .init(
+                errorCode: (error?.code ?? otherwise).rawValue, errorMessage: error?.message)
             entry.entity = asked.entity.map { part in
-                var wire = AlterClientQuotasResponse.Entries.Entity()
-                wire.entityType = part.entityType
-                wire.entityName = part.entityName
-                return wire
+                AlterClientQuotasResponse.Entries.Entity(
+                    entityType: part.entityType, entityName: part.entityName)
             }
             return entry
         }

@@ -54,16 +54,11 @@ package enum DescribeClientQuotas: Api {
     ) -> DescribeClientQuotasResponse.Entries {
         var entry = DescribeClientQuotasResponse.Entries()
         entry.entity = entity.parts.map { part in
-            var wire = DescribeClientQuotasResponse.Entries.Entity()
-            wire.entityType = part.type
-            wire.entityName = part.name
-            return wire
+            DescribeClientQuotasResponse.Entries.Entity(
+                entityType: part.type, entityName: part.name)
         }
         entry.values = values.sorted { $0.key < $1.key }.map { key, bound in
-            var value = DescribeClientQuotasResponse.Entries.Values()
-            value.key = key
-            value.value = bound
-            return value
+            DescribeClientQuotasResponse.Entries.Values(key: key, value: bound)
         }
         return entry
     }

@@ -49,9 +49,7 @@ package enum DeleteRecords: Api {
             header = context.replyHeader
             for asked in request.topics {
                 let image = context.image.topics[asked.name]
-                var topic = DeleteRecordsResponse.Topics()
-                topic.name = asked.name
-                response.topics.append(topic)
+                response.topics.append(DeleteRecordsResponse.Topics(name: asked.name))
                 for partition in asked.partitions {
                     begin(partition, of: image, in: context)
                 }
@@ -63,9 +61,8 @@ package enum DeleteRecords: Api {
             in context: RequestContext
         ) {
             let topic = response.topics.count - 1
-            var entry = DeleteRecordsResponse.Topics.Partitions()
-            entry.partitionIndex = asked.partitionIndex
-            entry.lowWatermark = -1
+            var entry: DeleteRecordsResponse.Topics.Partitions = .init(
+                partitionIndex: asked.partitionIndex, lowWatermark: -1)
             switch DeleteRecords.route(asked, of: image, in: context) {
             case .refused(let code): entry.errorCode = code.rawValue
             case .here(let replica):

@@ -31,8 +31,7 @@ package enum DescribeProducers: Api {
         var response = response
         var producerCount = 0
         for asked in request.topics {
-            var topic = DescribeProducersResponse.Topics()
-            topic.name = asked.name
+            var topic: DescribeProducersResponse.Topics = .init(name: asked.name)
             let image = context.image.topics[asked.name]
             for partition in asked.partitionIndexes {
                 let entry = entry(partition, of: image, in: context)
@@ -50,8 +49,7 @@ package enum DescribeProducers: Api {
     private static func entry(
         _ partition: Int32, of topic: TopicImage?, in context: RequestContext
     ) -> Entry {
-        var entry = Entry()
-        entry.partitionIndex = partition
+        var entry: Entry = .init(partitionIndex: partition)
         switch context.loop.route(topic, partition, allowsFollower: true) {
         case .refused(let error):
             entry.errorCode = error.rawValue

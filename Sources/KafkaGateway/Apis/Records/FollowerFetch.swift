@@ -55,8 +55,8 @@ struct FollowerFetch: Waiting {
             guard let known = context.connection.copied, request.sessionId == sessionID,
                 request.sessionEpoch == known.epoch
             else {
-                var response = FetchResponse()
-                response.errorCode = ErrorCode.fetchSessionIdNotFound.rawValue
+                let response: FetchResponse = .init(
+                    errorCode: ErrorCode.fetchSessionIdNotFound.rawValue)
                 return .reply(context.reply(response))
             }
             copied = known

@@ -151,8 +151,7 @@ package enum ListOffsets: Api {
         var response = ListOffsetsResponse()
         var positions = 0
         response.topics = request.topics.map { asked in
-            var topic = ListOffsetsResponse.Topics()
-            topic.name = asked.name
+            var topic: ListOffsetsResponse.Topics = .init(name: asked.name)
             var seen: Set<Int32> = []
             let twice = Set(
                 asked.partitions.map(\.partitionIndex).filter { !seen.insert($0).inserted })
@@ -211,8 +210,7 @@ package enum ListOffsets: Api {
         up question: OffsetSpec, in replica: Replica, _ asked: Asked, _ request: ListOffsetsRequest,
         _ context: RequestContext
     ) throws(ReplicaError) -> Entry {
-        var entry = Entry()
-        entry.partitionIndex = asked.partitionIndex
+        var entry: Entry = .init(partitionIndex: asked.partitionIndex)
         let memory = context.loop.memory
         let found = try replica.offset(
             for: question.query,

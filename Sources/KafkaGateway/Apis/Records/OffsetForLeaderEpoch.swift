@@ -21,8 +21,7 @@ package enum OffsetForLeaderEpoch: Api {
     ) -> Outcome {
         var response = OffsetForLeaderEpochResponse()
         response.topics = request.topics.map { asked in
-            var topic = OffsetForLeaderEpochResponse.Topics()
-            topic.topic = asked.topic
+            var topic: OffsetForLeaderEpochResponse.Topics = .init(topic: asked.topic)
             let image = context.image.topics[asked.topic]
             topic.partitions = asked.partitions.map { entry($0, of: image, in: context) }
             return topic
@@ -34,8 +33,7 @@ package enum OffsetForLeaderEpoch: Api {
         _ asked: OffsetForLeaderEpochRequest.Topics.Partitions, of topic: TopicImage?,
         in context: RequestContext
     ) -> Entry {
-        var entry = Entry()
-        entry.partition = asked.partition
+        var entry: Entry = .init(partition: asked.partition)
         let current = LeaderEpoch(rawValue: asked.currentLeaderEpoch)
         switch context.loop.route(topic, asked.partition, epoch: current) {
         case .refused(let error):

@@ -122,11 +122,9 @@ package enum AlterUserScramCredentials: Api {
     ) -> AlterUserScramCredentialsResponse {
         var response = AlterUserScramCredentialsResponse()
         response.results = results.map { user, error in
-            var result = AlterUserScramCredentialsResponse.Results()
-            result.user = user
-            result.errorCode = (error?.code ?? otherwise).rawValue
-            result.errorMessage = error?.message
-            return result
+            AlterUserScramCredentialsResponse.Results(
+                user: user, errorCode: (error?.code ?? otherwise).rawValue,
+                errorMessage: error?.message)
         }
         return response
     }

@@ -58,9 +58,6 @@ package enum CreateAcls: Api {
     }
 
     static func entry(_ code: Int16, _ message: String?) -> Entry {
-        var entry = Entry()
-        entry.errorCode = code
-        entry.errorMessage = message
-        return entry
+        Entry(errorCode: code, errorMessage: message)
     }
 }

@@ -58,15 +58,11 @@ package enum CreateDelegationToken: Api {
     static func response(
         _ owner: Principal, _ requester: Principal
     ) -> CreateDelegationTokenResponse {
-        var response = CreateDelegationTokenResponse()
-        response.tokenRequesterPrincipalType = requester.type
-        response.tokenRequesterPrincipalName = requester.name
-        response.principalType = owner.type
-        response.principalName = owner.name
-        response.issueTimestampMs = -1
-        response.expiryTimestampMs = -1
-        response.maxTimestampMs = -1
-        return response
+        CreateDelegationTokenResponse(
+            principalType: owner.type, principalName: owner.name,
+            tokenRequesterPrincipalType: requester.type,
+            tokenRequesterPrincipalName: requester.name, issueTimestampMs: -1,
+            expiryTimestampMs: -1, maxTimestampMs: -1)
     }
 
     private static func response(

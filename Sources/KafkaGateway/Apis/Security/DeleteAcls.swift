@@ -37,10 +37,8 @@ package enum DeleteAcls: Api {
                 guard filter != nil else {
                     return refusal(ErrorCode.invalidRequest.rawValue, AclFilter.unreadable)
                 }
-                var entry = Entry()
-                entry.errorMessage = nil
-                entry.matchingAcls = found.removeFirst().inOrder.map { .init($0) }
-                return entry
+                return Entry(
+                    errorMessage: nil, matchingAcls: found.removeFirst().inOrder.map { .init($0) })
             }
             var late = response
             late.filterResults = response.filterResults.map { entry in
@@ -58,10 +56,7 @@ package enum DeleteAcls: Api {
     }
 
     static func refusal(_ code: Int16, _ message: String?) -> Entry {
-        var entry = Entry()
-        entry.errorCode = code
-        entry.errorMessage = message
-        return entry
+        Entry(errorCode: code, errorMessage: message)
     }
 }
 

@@ -44,13 +44,10 @@ extension DescribeAclsResponse.Resources {
         resourceName = pattern.name
         patternType = pattern.kind.rawValue
         acls = found.inOrder.map { acl in
-            var entry = Acls()
-            entry.principal = acl.principal
-            entry.host = acl.host
-            entry.operation = acl.operation.rawValue
-            entry.permissionType = acl.permission.rawValue
-            entry.isDormant = request.includeDormancy && acl.isDormant
-            return entry
+            Acls(
+                principal: acl.principal, host: acl.host, operation: acl.operation.rawValue,
+                permissionType: acl.permission.rawValue,
+                isDormant: request.includeDormancy && acl.isDormant)
         }
     }
 

@@ -41,21 +41,15 @@ package enum DescribeDelegationToken: Api {
     private static func described(
         _ token: DelegationToken, _ secret: String
     ) -> DescribeDelegationTokenResponse.Tokens {
-        var described = DescribeDelegationTokenResponse.Tokens()
-        described.principalType = token.owner.type
-        described.principalName = token.owner.name
-        described.tokenRequesterPrincipalType = token.requester.type
-        described.tokenRequesterPrincipalName = token.requester.name
-        described.issueTimestamp = token.issued.rawValue
-        described.expiryTimestamp = token.end.rawValue
-        described.maxTimestamp = token.limit.rawValue
-        described.tokenId = token.id
-        described.hmac = token.signature(secret)
+        var described: DescribeDelegationTokenResponse.Tokens = .init(
+            principalType: token.owner.type, principalName: token.owner.name,
+            tokenRequesterPrincipalType: token.requester.type,
+            tokenRequesterPrincipalName: token.requester.name,
+            issueTimestamp: token.issued.rawValue, expiryTimestamp: token.end.rawValue,
+            maxTimestamp: token.limit.rawValue, tokenId: token.id, hmac: token.signature(secret))
         described.renewers = token.renewers.map { renewer in
-            var described = DescribeDelegationTokenResponse.Tokens.Renewers()
-            described.principalType = renewer.type
-            described.principalName = renewer.name
-            return described
+            DescribeDelegationTokenResponse.Tokens.Renewers(
+                principalType: renewer.type, principalName: renewer.name)
         }
         return described
     }

@@ -29,9 +29,8 @@ package enum DescribeUserScramCredentials: Api {
     private static func result(
         of user: String, isAskedTwice: Bool, in context: RequestContext
     ) -> DescribeUserScramCredentialsResponse.Results {
-        var result = DescribeUserScramCredentialsResponse.Results()
-        result.user = user
-        result.errorMessage = nil
+        var result: DescribeUserScramCredentialsResponse.Results = .init(
+            user: user, errorMessage: nil)
         guard !isAskedTwice else {
             result.errorCode = ErrorCode.duplicateResource.rawValue
             result.errorMessage =
@@ -43,10 +42,9 @@ package enum DescribeUserScramCredentials: Api {
             guard let number = mechanism.scram?.number,
                 let credential = context.image.credential(of: user, mechanism)
             else { continue }
-            var info = DescribeUserScramCredentialsResponse.Results.CredentialInfos()
-            info.mechanism = number
-            info.iterations = Int32(credential.iterations)
-            result.credentialInfos.append(info)
+            result.credentialInfos.append(
+                DescribeUserScramCredentialsResponse.Results.CredentialInfos(
+                    mechanism: number, iterations: Int32(credential.iterations)))
         }
         if result.credentialInfos.isEmpty {
             result.errorCode = ErrorCode.resourceNotFound.rawValue

@@ -15,10 +15,7 @@ package enum ExpireDelegationToken: Api {
         context.endToken(
             signedAs: request.hmac, after: request.expiryTimePeriodMs, isRenewal: false
         ) { error, end in
-            var response = ExpireDelegationTokenResponse()
-            response.errorCode = error.rawValue
-            response.expiryTimestampMs = end
-            return response
+            ExpireDelegationTokenResponse(errorCode: error.rawValue, expiryTimestampMs: end)
         }
     }
 }

@@ -15,16 +15,13 @@ extension Logouts {
     /// The request is an IncrementalAlterConfigs that appends to the user's fact, and needs CLUSTER_ACTION.
     package static func record(_ token: Token, of user: Principal, on broker: BrokerCore) -> Bool {
         guard broker.image.usesOwnRecords else { return false }
-        var change = IncrementalAlterConfigsRequest.Resources.Configs()
-        change.name = key(of: user)
-        change.configOperation = ConfigChange.Operation.append.rawValue
-        change.value = token.text
-        var resource = IncrementalAlterConfigsRequest.Resources()
-        resource.resourceType = ConfigResource.cluster.kind.rawValue
-        resource.resourceName = ConfigResource.cluster.name
-        resource.configs = [change]
-        var request = IncrementalAlterConfigsRequest()
-        request.resources = [resource]
+        let change: IncrementalAlterConfigsRequest.Resources.Configs = .init(
+            name: key(of: user), configOperation: ConfigChange.Operation.append.rawValue,
+            value: token.text)
+        let resource: IncrementalAlterConfigsRequest.Resources = .init(
+            resourceType: ConfigResource.cluster.kind.rawValue,
+            resourceName: ConfigResource.cluster.name, configs: [change])
+        let request: IncrementalAlterConfigsRequest = .init(resources: [resource])
         for _ in 0..<timeoutSeconds where !broker.isStopping {
             if broker.controller.isActive {
                 _ = try? broker.controller.recordLogout(change, now: broker.wallTime)

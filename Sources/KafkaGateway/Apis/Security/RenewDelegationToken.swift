@@ -14,10 +14,7 @@ package enum RenewDelegationToken: Api {
     ) -> Outcome {
         context.endToken(signedAs: request.hmac, after: request.renewPeriodMs, isRenewal: true) {
             error, end in
-            var response = RenewDelegationTokenResponse()
-            response.errorCode = error.rawValue
-            response.expiryTimestampMs = end
-            return response
+            RenewDelegationTokenResponse(errorCode: error.rawValue, expiryTimestampMs: end)
         }
     }
 }

@@ -47,15 +47,12 @@ package enum AlterShareGroupOffsets: Api {
     static func entry(
         _ topic: AlterShareGroupOffsetsRequest.Topics, _ answer: (Int32) -> ShareStateAnswer
     ) -> Entry {
-        var entry = Entry()
-        entry.topicName = topic.topicName
+        var entry: Entry = .init(topicName: topic.topicName)
         entry.partitions = topic.partitions.map { asked in
             let answer = answer(asked.partitionIndex)
-            var row = Entry.Partitions()
-            row.partitionIndex = asked.partitionIndex
-            row.errorCode = answer.code.rawValue
-            row.errorMessage = answer.message
-            return row
+            return Entry.Partitions(
+                partitionIndex: asked.partitionIndex, errorCode: answer.code.rawValue,
+                errorMessage: answer.message)
         }
         return entry
     }

@@ -39,11 +39,8 @@ package enum DeleteShareGroupOffsets: Api {
     static func entry(_ name: String, _ answer: ShareStateAnswer, id: Uuid = .zero)
         -> DeleteShareGroupOffsetsResponse.Responses
     {
-        var entry = DeleteShareGroupOffsetsResponse.Responses()
-        entry.topicName = name
-        entry.topicId = id
-        entry.errorCode = answer.code.rawValue
-        entry.errorMessage = answer.message
-        return entry
+        DeleteShareGroupOffsetsResponse.Responses(
+            topicName: name, topicId: id, errorCode: answer.code.rawValue,
+            errorMessage: answer.message)
     }
 }

@@ -111,12 +111,8 @@ package enum DescribeShareGroupOffsets: Api {
     }
 
     private static func row(_ index: Int32, _ position: SharePosition) -> Entry.Topics.Partitions {
-        var row = Entry.Topics.Partitions()
-        row.partitionIndex = index
-        row.errorCode = position.code.rawValue
-        row.startOffset = position.startOffset
-        row.leaderEpoch = position.leaderEpoch
-        row.lag = position.lag
-        return row
+        Entry.Topics.Partitions(
+            partitionIndex: index, startOffset: position.startOffset,
+            leaderEpoch: position.leaderEpoch, lag: position.lag, errorCode: position.code.rawValue)
     }
 }

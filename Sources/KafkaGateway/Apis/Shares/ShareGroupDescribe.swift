@@ -50,20 +50,15 @@ package enum ShareGroupDescribe: Api {
     private static func member(_ member: ConsumerGroup.Member, _ image: MetadataImage)
         -> Entry.Members
     {
-        var entry = Entry.Members()
-        entry.memberId = member.id
-        entry.memberEpoch = member.epoch
-        entry.rackId = member.rackID
-        entry.clientId = member.clientID
-        entry.clientHost = member.clientHost
-        entry.subscribedTopicNames = member.topicNames.sorted()
+        var entry: Entry.Members = .init(
+            memberId: member.id, rackId: member.rackID, memberEpoch: member.epoch,
+            clientId: member.clientID, clientHost: member.clientHost,
+            subscribedTopicNames: member.topicNames.sorted())
         for (id, partitions) in member.assigned.sorted {
             guard let name = image.topics[id]?.name else { continue }
-            var topic = Entry.Members.Assignment.TopicPartitions()
-            topic.topicId = id
-            topic.topicName = name
-            topic.partitions = partitions
-            entry.assignment.topicPartitions.append(topic)
+            entry.assignment.topicPartitions.append(
+                Entry.Members.Assignment.TopicPartitions(
+                    topicId: id, topicName: name, partitions: partitions))
         }
         return entry
     }

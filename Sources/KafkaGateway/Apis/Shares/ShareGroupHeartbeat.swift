@@ -63,17 +63,14 @@ package enum ShareGroupHeartbeat: Api {
     }
 
     private static func response(_ answer: ConsumerHeartbeatAnswer) -> ShareGroupHeartbeatResponse {
-        var response = ShareGroupHeartbeatResponse()
-        response.memberId = answer.memberID
-        response.memberEpoch = answer.epoch
-        response.heartbeatIntervalMs = answer.heartbeatIntervalMs
+        var response: ShareGroupHeartbeatResponse = .init(
+            memberId: answer.memberID, memberEpoch: answer.epoch,
+            heartbeatIntervalMs: answer.heartbeatIntervalMs)
         guard let assigned = answer.assignment else { return response }
         response.assignment = ShareGroupHeartbeatResponse.Assignment()
         response.assignment?.topicPartitions = assigned.sorted.map { id, partitions in
-            var topic = ShareGroupHeartbeatResponse.Assignment.TopicPartitions()
-            topic.topicId = id
-            topic.partitions = partitions
-            return topic
+            ShareGroupHeartbeatResponse.Assignment.TopicPartitions(
+                topicId: id, partitions: partitions)
         }
         return response
     }

@@ -50,15 +50,12 @@ package enum AlterPartitionReassignments: Api {
         var rest = errors[...]
         var response = refusal(request, .none, nil)
         response.responses = request.topics.map { topic in
-            var entry = Entry()
-            entry.name = topic.name
+            var entry: Entry = .init(name: topic.name)
             entry.partitions = topic.partitions.map { partition in
                 let error = rest.removeFirst()
-                var result = Entry.Partitions()
-                result.partitionIndex = partition.partitionIndex
-                result.errorCode = (error?.code ?? .none).rawValue
-                result.errorMessage = error?.message
-                return result
+                return Entry.Partitions(
+                    partitionIndex: partition.partitionIndex,
+                    errorCode: (error?.code ?? .none).rawValue, errorMessage: error?.message)
             }
             return entry
         }
@@ -68,10 +65,8 @@ package enum AlterPartitionReassignments: Api {
     private static func refusal(
         _ request: AlterPartitionReassignmentsRequest, _ code: ErrorCode, _ message: String?
     ) -> AlterPartitionReassignmentsResponse {
-        var response = AlterPartitionReassignmentsResponse()
-        response.allowReplicationFactorChange = request.allowReplicationFactorChange
-        response.errorCode = code.rawValue
-        response.errorMessage = message
-        return response
+        AlterPartitionReassignmentsResponse(
+            allowReplicationFactorChange: request.allowReplicationFactorChange,
+            errorCode: code.rawValue, errorMessage: message)
     }
 }

@@ -75,11 +75,7 @@ package enum CreatePartitions: Api {
     }
 
     private static func entry(_ name: String, _ error: ClusterError?) -> Entry {
-        var entry = Entry()
-        entry.name = name
-        entry.errorCode = (error?.code ?? .none).rawValue
-        entry.errorMessage = error?.message
-        return entry
+        Entry(name: name, errorCode: (error?.code ?? .none).rawValue, errorMessage: error?.message)
     }
 }
 

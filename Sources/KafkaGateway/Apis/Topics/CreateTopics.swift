@@ -66,12 +66,7 @@ package enum CreateTopics: Api {
     }
 
     private static func refusal(_ name: String, _ error: ErrorCode, _ message: String?) -> Entry {
-        var entry = Entry()
-        entry.name = name
-        entry.errorCode = error.rawValue
-        entry.errorMessage = message
-        entry.configs = []
-        return entry
+        Entry(name: name, errorCode: error.rawValue, errorMessage: message, configs: [])
     }
 
     /// The response if the image does not arrive in time; the topics may still be created.
@@ -90,12 +85,9 @@ package enum CreateTopics: Api {
         _ name: String, _ topic: CreatedTopic, _ request: CreateTopicsRequest,
         returnsConfigs: Bool, in context: RequestContext
     ) -> Entry {
-        var entry = Entry()
-        entry.name = name
-        entry.errorMessage = nil
-        entry.topicId = request.validateOnly ? .zero : topic.id
-        entry.numPartitions = topic.partitionCount
-        entry.replicationFactor = topic.replicationFactor
+        var entry: Entry = .init(
+            name: name, topicId: request.validateOnly ? .zero : topic.id, errorMessage: nil,
+            numPartitions: topic.partitionCount, replicationFactor: topic.replicationFactor)
         guard context.version >= 5 else { return entry }
         guard returnsConfigs else {
             entry.configs = nil
@@ -105,12 +97,9 @@ package enum CreateTopics: Api {
         let settings = TopicSettings.describe(
             nil, overrides: topic.overrides, broker: context.brokerLayers)
         entry.configs = settings.map { resolved in
-            var config = Entry.Configs()
-            config.name = resolved.setting.name
-            config.value = resolved.value
-            config.configSource = resolved.source.rawValue
-            config.isSensitive = resolved.setting.isSensitive
-            return config
+            Entry.Configs(
+                name: resolved.setting.name, value: resolved.value,
+                configSource: resolved.source.rawValue, isSensitive: resolved.setting.isSensitive)
         }
         return entry
     }

@@ -80,10 +80,8 @@ package enum DescribeTopicPartitions: Api {
     private static func cursor(
         _ name: String, _ partition: Int
     ) -> DescribeTopicPartitionsResponse.NextCursor {
-        var cursor = DescribeTopicPartitionsResponse.NextCursor()
-        cursor.topicName = name
-        cursor.partitionIndex = Int32(partition)
-        return cursor
+        DescribeTopicPartitionsResponse.NextCursor(
+            topicName: name, partitionIndex: Int32(partition))
     }
 
     private static func unknown(_ name: String) -> Entry {
@@ -99,24 +97,18 @@ package enum DescribeTopicPartitions: Api {
         _ topic: TopicImage, _ listed: some Sequence<Int>, _ reach: BrokerReach,
         in context: RequestContext
     ) -> Entry {
-        var entry = Entry()
-        entry.name = topic.name
-        entry.topicId = topic.id
-        entry.isInternal = topic.isInternal
-        entry.topicAuthorizedOperations = context.authorizedOperations(on: .topic, topic.name)
+        var entry: Entry = .init(
+            name: topic.name, topicId: topic.id, isInternal: topic.isInternal,
+            topicAuthorizedOperations: context.authorizedOperations(on: .topic, topic.name))
         entry.partitions = listed.map { index in
             let image = topic.partitions[index]
-            var partition = Entry.Partitions()
-            partition.partitionIndex = Int32(index)
-            partition.leaderId =
-                reach.validationError(about: image.leader) == nil ? image.leader : -1
-            partition.leaderEpoch = image.leaderEpoch.rawValue
-            partition.replicaNodes = image.replicas
-            partition.isrNodes = image.isr
-            partition.eligibleLeaderReplicas = image.eligibleLeaderReplicas
-            partition.lastKnownElr = image.lastKnownEligibleLeaders
-            partition.offlineReplicas = reach.offlineReplicas(of: image)
-            return partition
+            return Entry.Partitions(
+                partitionIndex: Int32(index),
+                leaderId: reach.validationError(about: image.leader) == nil ? image.leader : -1,
+                leaderEpoch: image.leaderEpoch.rawValue, replicaNodes: image.replicas,
+                isrNodes: image.isr, eligibleLeaderReplicas: image.eligibleLeaderReplicas,
+                lastKnownElr: image.lastKnownEligibleLeaders,
+                offlineReplicas: reach.offlineReplicas(of: image))
         }
         return entry
     }

@@ -51,19 +51,16 @@ package enum ElectLeaders: Api {
         var response = ElectLeadersResponse()
         var places: [String: Int] = [:]
         for (partition, error) in results {
-            var entry = Entry.PartitionResult()
-            entry.partitionId = partition.partition.rawValue
-            entry.errorCode = (error?.code ?? otherwise).rawValue
-            entry.errorMessage = error?.message
+            let entry: Entry.PartitionResult = .init(
+                partitionId: partition.partition.rawValue,
+                errorCode: (error?.code ?? otherwise).rawValue, errorMessage: error?.message)
             if let place = places[partition.topic] {
                 response.replicaElectionResults[place].partitionResult.append(entry)
                 continue
             }
             places[partition.topic] = response.replicaElectionResults.count
-            var topic = Entry()
-            topic.topic = partition.topic
-            topic.partitionResult = [entry]
-            response.replicaElectionResults.append(topic)
+            response.replicaElectionResults.append(
+                Entry(topic: partition.topic, partitionResult: [entry]))
         }
         return response
     }

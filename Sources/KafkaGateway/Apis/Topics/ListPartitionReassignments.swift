@@ -29,8 +29,7 @@ package enum ListPartitionReassignments: Api {
     private static func answer(
         _ request: ListPartitionReassignmentsRequest, isCurrent: Bool, _ context: RequestContext
     ) -> Outcome {
-        var response = ListPartitionReassignmentsResponse()
-        response.errorMessage = nil
+        var response: ListPartitionReassignmentsResponse = .init(errorMessage: nil)
         guard isCurrent else {
             response.errorCode = ErrorCode.requestTimedOut.rawValue
             return .reply(context.reply(response))
@@ -50,17 +49,13 @@ package enum ListPartitionReassignments: Api {
 
     /// The requested partitions that are being reassigned; others, including unknown ones, are omitted.
     private static func moving(_ topic: TopicImage, _ indexes: [Int32]) -> Entry? {
-        var entry = Entry()
-        entry.name = topic.name
+        var entry: Entry = .init(name: topic.name)
         entry.partitions = Set(indexes).sorted().compactMap { index in
             guard let partition = topic.anyPartition(index)?.showingHandover, partition.isMoving
             else { return nil }
-            var result = Entry.Partitions()
-            result.partitionIndex = index
-            result.replicas = partition.replicas
-            result.addingReplicas = partition.adding
-            result.removingReplicas = partition.removing
-            return result
+            return Entry.Partitions(
+                partitionIndex: index, replicas: partition.replicas,
+                addingReplicas: partition.adding, removingReplicas: partition.removing)
         }
         return entry.partitions.isEmpty ? nil : entry
     }

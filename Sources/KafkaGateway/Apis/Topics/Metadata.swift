@@ -32,10 +32,9 @@ package enum Metadata: Api {
     }
 
     static func reply(to request: MetadataRequest, in context: RequestContext) -> Reply {
-        var response = MetadataResponse()
-        response.clusterId = context.image.clusterID
-        response.controllerId = context.controllerID
-        response.topics = topics(request, in: context)
+        var response: MetadataResponse = .init(
+            clusterId: context.image.clusterID, controllerId: context.controllerID,
+            topics: topics(request, in: context))
         var addresses: [NodeAddress] = addresses(for: request, response.topics, in: context)
         if let virtualBrokers = VirtualBrokers(for: addresses, in: context) {
             context.checkZone()
@@ -43,12 +42,8 @@ package enum Metadata: Api {
             addresses += virtualBrokers.addresses
         }
         response.brokers = addresses.map { address in
-            var broker = MetadataResponse.Brokers()
-            broker.nodeId = address.id
-            broker.host = address.host
-            broker.port = address.port
-            broker.rack = address.rack
-            return broker
+            MetadataResponse.Brokers(
+                nodeId: address.id, host: address.host, port: address.port, rack: address.rack)
         }
         if request.includeClusterAuthorizedOperations {
             response.clusterAuthorizedOperations = context.authorizedOperations(on: .cluster)
@@ -166,12 +161,9 @@ package enum Metadata: Api {
     }
 
     private static func refusal(_ error: ErrorCode, name: String?, id: Uuid = .zero) -> Entry {
-        var entry = Entry()
-        entry.errorCode = error.rawValue
-        entry.name = name
-        entry.topicId = id
-        entry.isInternal = name.map(TopicName.isInternal) ?? false
-        return entry
+        Entry(
+            errorCode: error.rawValue, name: name, topicId: id,
+            isInternal: name.map(TopicName.isInternal) ?? false)
     }
 
     /// The limit of topics that one request creates; the others are created when the client asks again.
@@ -199,10 +191,7 @@ package enum Metadata: Api {
 
 extension Metadata {
     private static func entry(_ topic: TopicImage, _ reach: BrokerReach) -> Entry {
-        var entry = Entry()
-        entry.name = topic.name
-        entry.topicId = topic.id
-        entry.isInternal = topic.isInternal
+        var entry: Entry = .init(name: topic.name, topicId: topic.id, isInternal: topic.isInternal)
         entry.partitions = topic.partitions.enumerated().map { index, partition in
             self.partition(Int32(index), partition, reach)
         }
@@ -212,13 +201,10 @@ extension Metadata {
     private static func partition(
         _ index: Int32, _ image: PartitionImage, _ reach: BrokerReach
     ) -> Entry.Partitions {
-        var partition = Entry.Partitions()
-        partition.partitionIndex = index
-        partition.leaderEpoch = image.leaderEpoch.rawValue
-        partition.replicaNodes = image.replicas
-        partition.isrNodes = image.isr
-        partition.offlineReplicas = reach.offlineReplicas(of: image)
-        partition.leaderId = image.leader
+        var partition: Entry.Partitions = .init(
+            partitionIndex: index, leaderId: image.leader, leaderEpoch: image.leaderEpoch.rawValue,
+            replicaNodes: image.replicas, isrNodes: image.isr,
+            offlineReplicas: reach.offlineReplicas(of: image))
         if reach.hidesOffline, !partition.offlineReplicas.isEmpty {
             partition.replicaNodes.removeAll(where: partition.offlineReplicas.contains)
             partition.isrNodes.removeAll(where: partition.offlineReplicas.contains)

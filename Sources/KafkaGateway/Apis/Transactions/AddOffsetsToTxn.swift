@@ -39,8 +39,6 @@ package enum AddOffsetsToTxn: Api {
     }
 
     private static func answer(_ code: ErrorCode) -> AddOffsetsToTxnResponse {
-        var response = AddOffsetsToTxnResponse()
-        response.errorCode = code.rawValue
-        return response
+        AddOffsetsToTxnResponse(errorCode: code.rawValue)
     }
 }

@@ -177,16 +177,12 @@ extension Additions {
     typealias Response = AddPartitionsToTxnResponse
 
     var result: Response.ResultsByTransaction {
-        var result = Response.ResultsByTransaction()
-        result.transactionalId = transactionalID
+        var result: Response.ResultsByTransaction = .init(transactionalId: transactionalID)
         result.topicResults = topics.map { topic in
-            var row = Response.ResultsByTransaction.TopicResults()
-            row.name = topic.name
+            var row: Response.ResultsByTransaction.TopicResults = .init(name: topic.name)
             row.resultsByPartition = topic.partitions.map { index, code in
-                var row = Response.ResultsByTransaction.TopicResults.ResultsByPartition()
-                row.partitionIndex = index
-                row.partitionErrorCode = code.rawValue
-                return row
+                Response.ResultsByTransaction.TopicResults.ResultsByPartition(
+                    partitionIndex: index, partitionErrorCode: code.rawValue)
             }
             return row
         }
@@ -195,13 +191,10 @@ extension Additions {
 
     var resultOfOldClients: [Response.ResultsByTopicV3AndBelow] {
         topics.map { topic in
-            var row = Response.ResultsByTopicV3AndBelow()
-            row.name = topic.name
+            var row: Response.ResultsByTopicV3AndBelow = .init(name: topic.name)
             row.resultsByPartition = topic.partitions.map { index, code in
-                var row = Response.ResultsByTopicV3AndBelow.ResultsByPartition()
-                row.partitionIndex = index
-                row.partitionErrorCode = code.rawValue
-                return row
+                Response.ResultsByTopicV3AndBelow.ResultsByPartition(
+                    partitionIndex: index, partitionErrorCode: code.rawValue)
             }
             return row
         }

@@ -20,24 +20,19 @@ package enum DescribeTransactions: Api {
             do throws(TransactionError) {
                 return row(id, try context.transactions(of: id).describe(id))
             } catch {
-                var row = Row()
-                row.transactionalId = id
-                row.errorCode = error.code.rawValue
-                return row
+                return Row(errorCode: error.code.rawValue, transactionalId: id)
             }
         }
         return .reply(context.reply(response))
     }
 
     private static func row(_ id: String, _ transaction: Transaction) -> Row {
-        var row = Row()
-        row.transactionalId = id
-        row.transactionState = transaction.state.name
-        row.transactionTimeoutMs = transaction.timeoutMs
-        row.transactionStartTimeMs = transaction.startTime?.rawValue ?? -1
-        row.preparedTimeMs = transaction.preparedTime?.rawValue ?? -1
-        row.producerId = transaction.producerID.rawValue
-        row.producerEpoch = transaction.epoch.rawValue
+        var row: Row = .init(
+            transactionalId: id, transactionState: transaction.state.name,
+            transactionTimeoutMs: transaction.timeoutMs,
+            transactionStartTimeMs: transaction.startTime?.rawValue ?? -1,
+            producerId: transaction.producerID.rawValue, producerEpoch: transaction.epoch.rawValue,
+            preparedTimeMs: transaction.preparedTime?.rawValue ?? -1)
         for partition in transaction.partitions.sorted() {
             if row.topics.last?.topic != partition.topic {
                 row.topics.append(.init())

@@ -30,9 +30,8 @@ package enum EndTxn: Api {
                 by: ProducerIdentity(request.producerId, request.producerEpoch),
                 commits: request.committed, clientVersion: context.version >= 5 ? 2 : 0,
                 nextProducerID: context.nextProducerID, now: context.loop.wallTime)
-            var response = EndTxnResponse()
-            response.producerId = ended.value.id.rawValue
-            response.producerEpoch = ended.value.epoch.rawValue
+            let response: EndTxnResponse = .init(
+                producerId: ended.value.id.rawValue, producerEpoch: ended.value.epoch.rawValue)
             return AwaitedRecords.outcome(
                 response, after: ended.goal, in: transactions.replica,
                 late: refused(.coordinatorNotAvailable), context)
@@ -45,8 +44,6 @@ package enum EndTxn: Api {
     }
 
     private static func refused(_ code: ErrorCode) -> EndTxnResponse {
-        var response = EndTxnResponse()
-        response.errorCode = code.rawValue
-        return response
+        EndTxnResponse(errorCode: code.rawValue)
     }
 }

@@ -63,10 +63,8 @@ package enum InitProducerId: Api {
     }
 
     private static func answer(_ producer: ProducerIdentity) -> InitProducerIdResponse {
-        var response = InitProducerIdResponse()
-        response.producerId = producer.id.rawValue
-        response.producerEpoch = producer.epoch.rawValue
-        return response
+        InitProducerIdResponse(
+            producerId: producer.id.rawValue, producerEpoch: producer.epoch.rawValue)
     }
 
     static func refused(_ code: ErrorCode) -> InitProducerIdResponse {

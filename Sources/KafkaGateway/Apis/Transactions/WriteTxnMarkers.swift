@@ -81,14 +81,12 @@ extension WriteTxnMarkers.Pending {
     mutating func write(
         _ asked: WriteTxnMarkersRequest.Markers, _ context: RequestContext
     ) {
-        var answer = WriteTxnMarkersResponse.Markers()
-        answer.producerId = asked.producerId
+        var answer: WriteTxnMarkersResponse.Markers = .init(producerId: asked.producerId)
         for (place, topic) in asked.topics.enumerated() {
-            var row = WriteTxnMarkersResponse.Markers.Topics()
-            row.name = topic.name
+            var row: WriteTxnMarkersResponse.Markers.Topics = .init(name: topic.name)
             for (position, index) in topic.partitionIndexes.enumerated() {
-                var part = WriteTxnMarkersResponse.Markers.Topics.Partitions()
-                part.partitionIndex = index
+                var part: WriteTxnMarkersResponse.Markers.Topics.Partitions = .init(
+                    partitionIndex: index)
                 do throws(MarkerRefusal) {
                     let (replica, batch) = try append(asked, topic.name, index, context)
                     goals.append(

@@ -91,9 +91,8 @@ struct StepSender {
             case .configure(let name, let changes):
                 settings.resources.append(.init(.topic(name), changes))
             case .grow(let name, let count):
-                var topic: CreatePartitionsRequest.Topics = CreatePartitionsRequest.Topics()
-                (topic.name, topic.count, topic.assignments) = (name, count, nil)
-                growth.topics.append(topic)
+                growth.topics.append(
+                    CreatePartitionsRequest.Topics(name: name, count: count, assignments: nil))
             case .limit(let entity, let changes): quotas.entries.append(.init(entity, changes))
             case .addAcl(let acl), .removeAcl(let acl): acls.append(acl)
             case .deleteUser(let user): users.append(user)
@@ -157,12 +156,9 @@ struct StepSender {
     /// DeleteTopics cannot only validate, so a check looks at what would make it fail.
     private func delete(_ names: [String]) throws(ClientError) -> [Answer] {
         guard onlyValidates else {
-            var request: DeleteTopicsRequest = DeleteTopicsRequest()
-            request.topicNames = names
+            var request: DeleteTopicsRequest = .init(topicNames: names)
             request.topics = names.map { name in
-                var topic: DeleteTopicsRequest.Topics = DeleteTopicsRequest.Topics()
-                topic.name = name
-                return topic
+                DeleteTopicsRequest.Topics(name: name)
             }
             request.timeoutMs = client.answerTimeoutMs
             return try client.ask(request, of: .controller).responses.map {

@@ -141,8 +141,7 @@ struct ConnectionDiagnosis {
                     "Clients need a broker. --bootstrap-controller takes this address.")
                 return nil
             }
-            var request = MetadataRequest()
-            request.topics = []
+            let request: MetadataRequest = .init(topics: [])
             let brokers = try connection.ask(request).brokers.map {
                 BootstrapAddress(host: $0.host, port: UInt16(clamping: $0.port))
             }

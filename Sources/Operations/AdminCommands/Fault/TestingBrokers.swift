@@ -43,8 +43,7 @@ struct TestingBrokers {
 
     /// One fault, or all for nil, with the sums of the brokers' counts.
     func faults(_ id: Int32? = nil, clearing: Bool = false) throws -> [Fault] {
-        var request: ControlFaultsRequest = ControlFaultsRequest()
-        request.id = id ?? -1
+        let request: ControlFaultsRequest = .init(id: id ?? -1)
         var sums: [Int32: Fault] = [:]
         var lost: [ClientError] = []
         for broker in brokers {

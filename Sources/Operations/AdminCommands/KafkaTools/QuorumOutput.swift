@@ -17,21 +17,17 @@ struct QuorumOutput {
         self.quorum = quorum
         self.nodes = nodes
         // A leader that has removed itself leads until the change is committed.
-        var removed = Replica()
-        removed.replicaId = quorum.leaderId
-        removed.logEndOffset = quorum.highWatermark
+        let removed: Replica = .init(replicaId: quorum.leaderId, logEndOffset: quorum.highWatermark)
         leader = quorum.currentVoters.first { $0.replicaId == quorum.leaderId } ?? removed
     }
 
     private var observers: [Replica] {
         quorum.observers.map { observer in
-            var replica = Replica()
-            replica.replicaId = observer.replicaId
-            replica.replicaDirectoryId = observer.replicaDirectoryId
-            replica.logEndOffset = observer.logEndOffset
-            replica.lastFetchTimestamp = observer.lastFetchTimestamp
-            replica.lastCaughtUpTimestamp = observer.lastCaughtUpTimestamp
-            return replica
+            Replica(
+                replicaId: observer.replicaId, replicaDirectoryId: observer.replicaDirectoryId,
+                logEndOffset: observer.logEndOffset,
+                lastFetchTimestamp: observer.lastFetchTimestamp,
+                lastCaughtUpTimestamp: observer.lastCaughtUpTimestamp)
         }
     }
 

@@ -70,13 +70,11 @@ struct LakeDelete: ParsableCommand {
         let client = try LakeClient(options)
         guard let status = try client.status(of: table) else { throw Failure.noTable(table) }
         let lack: String? = try flush(status, by: client)
-        var deletion = AskLakeRequest.Deletion()
-        deletion.id = Uuid(high: .random(in: 0 ... .max), low: .random(in: 0 ... .max))
-        deletion.condition = condition
-        deletion.nowMs = Timestamp.now().rawValue
-        deletion.keyFormat = keyFormat?.rawValue ?? ""
-        deletion.graceMs = grace?.milliseconds ?? 3_600_000
-        deletion.isDryRun = dryRun.isOn
+        let deletion: AskLakeRequest.Deletion = .init(
+            id: Uuid(high: .random(in: 0 ... .max), low: .random(in: 0 ... .max)),
+            condition: condition, nowMs: Timestamp.now().rawValue,
+            keyFormat: keyFormat?.rawValue ?? "", graceMs: grace?.milliseconds ?? 3_600_000,
+            isDryRun: dryRun.isOn)
         var reports = try client.delete(deletion, from: table)
         for (index, report) in reports.enumerated() where report.undecodedRows > 0 {
             reports[index].problems.append(

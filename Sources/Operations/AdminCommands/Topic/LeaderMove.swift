@@ -102,12 +102,9 @@ struct LeaderMove {
     private func awaitNews(
         of leaders: [(PartitionName, Int32)], at broker: (id: Int32, probe: NodeProbe)
     ) throws {
-        var request: MetadataRequest = MetadataRequest()
-        request.allowAutoTopicCreation = false
+        var request: MetadataRequest = .init(allowAutoTopicCreation: false)
         request.topics = Set(leaders.map(\.0.topic)).map { name in
-            var topic: MetadataRequest.Topics = MetadataRequest.Topics()
-            topic.name = name
-            return topic
+            MetadataRequest.Topics(name: name)
         }
         while let topics = try? broker.probe.ask(request).topics {
             let isKnown: Bool = leaders.allSatisfy { name, leader in

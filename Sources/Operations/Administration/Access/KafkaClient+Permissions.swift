@@ -19,9 +19,7 @@ extension KafkaClient {
     ) throws(ClientError) {
         var request: MetadataRequest = MetadataRequest()
         request.topics = names.map { name in
-            var topic: MetadataRequest.Topics = MetadataRequest.Topics()
-            topic.name = name
-            return topic
+            MetadataRequest.Topics(name: name)
         }
         request.allowAutoTopicCreation = false
         request.includeTopicAuthorizedOperations = true
@@ -42,9 +40,7 @@ extension KafkaClient {
 
     /// Throws unless this client may do that with a group, which need not exist.
     package func require(_ operation: AclOperation, onGroup id: String) throws(ClientError) {
-        var request: DescribeGroupsRequest = DescribeGroupsRequest()
-        request.groups = [id]
-        request.includeAuthorizedOperations = true
+        let request: DescribeGroupsRequest = .init(groups: [id], includeAuthorizedOperations: true)
         try withCoordinator(of: id) { broker throws(ClientError) in
             // Later versions tell nothing about a group of another type.
             for group in try ask(request, of: .broker(broker), atMost: 5).groups {
@@ -58,9 +54,8 @@ extension KafkaClient {
     }
 
     private func mayOnCluster(_ operation: AclOperation) throws(ClientError) -> Bool {
-        var request: DescribeClusterRequest = DescribeClusterRequest()
-        request.includeClusterAuthorizedOperations = true
-        request.endpointType = try isAtControllers() ? 2 : 1
+        let request: DescribeClusterRequest = .init(
+            includeClusterAuthorizedOperations: true, endpointType: try isAtControllers() ? 2 : 1)
         let bits: Int32 = try ask(request).clusterAuthorizedOperations
         // Brokers tell nothing to a user who may not describe the cluster, which only ALTER implies.
         return operation.isAmong(bits)

@@ -56,11 +56,9 @@ package struct ClientActivity {
     /// With a group, the brokers name only its members and the throttled clients.
     init(_ scope: Scope, group: String?, by poll: BrokerPoll) throws(ClientError) {
         self.scope = scope
-        var request: DescribeClientsRequest = DescribeClientsRequest()
-        request.sampleMs = scope.sampleMs
-        request.topic = scope.topic
-        request.partition = scope.partition ?? -1
-        request.group = group
+        let request: DescribeClientsRequest = .init(
+            sampleMs: scope.sampleMs, topic: scope.topic, partition: scope.partition ?? -1,
+            group: group)
         var posted: [Int32: PostedRequest<DescribeClientsRequest>] = [:]
         var reasons: [Int32: String] = [:]
         // Brokers that do not answer are found first, so that the others count during the same time.

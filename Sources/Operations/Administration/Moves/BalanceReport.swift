@@ -9,8 +9,7 @@ package struct BalanceReport {
 
     /// Nil if the balancer is off, or the cluster has none.
     package init?(by client: KafkaClient, withPlan: Bool = false) throws(ClientError) {
-        var request = DescribeBalanceRequest()
-        request.includePlan = withPlan
+        let request: DescribeBalanceRequest = .init(includePlan: withPlan)
         do throws(ClientError) {
             response = try client.ask(request)
         } catch {

@@ -44,10 +44,9 @@ extension KafkaClient {
         } catch .refused(.securityDisabled, _, _) {
             return true
         }
-        var request: DescribeTransactionsRequest = DescribeTransactionsRequest()
-        request.transactionalIds =
-            (names ?? []).filter { $0.hasPrefix(prefix) && relevant($0) }.sorted()
-            + ["\(prefix)\(UInt32.max)-\(UInt32.max)"]
+        let request: DescribeTransactionsRequest = .init(
+            transactionalIds: (names ?? []).filter { $0.hasPrefix(prefix) && relevant($0) }.sorted()
+                + ["\(prefix)\(UInt32.max)-\(UInt32.max)"])
         // Any broker checks the permissions before it says that it is not the coordinator.
         let denied: Int16 = ErrorCode.transactionalIdAuthorizationFailed.rawValue
         let response: DescribeTransactionsResponse = try retrying { () throws(ClientError) in

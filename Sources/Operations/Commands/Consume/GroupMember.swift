@@ -77,10 +77,8 @@ final class GroupMember {
         guard Instant.now().milliseconds(since: lastHeartbeat) >= Self.heartbeatMs else {
             return true
         }
-        var request = HeartbeatRequest()
-        request.groupId = group
-        request.memberId = membership.id
-        request.generationId = membership.generation
+        let request: HeartbeatRequest = .init(
+            groupId: group, generationId: membership.generation, memberId: membership.id)
         lastHeartbeat = .now()
         return try holds { () throws(ClientError) in
             try client.withCoordinator(of: group) { broker throws(ClientError) in
@@ -100,12 +98,9 @@ final class GroupMember {
 
     /// Gives the partitions to the other members at once.
     func leave() throws(ClientError) {
-        var member = LeaveGroupRequest.Members()
-        member.memberId = membership.id
-        var request = LeaveGroupRequest()
-        request.groupId = group
-        request.memberId = membership.id
-        request.members = [member]
+        let member: LeaveGroupRequest.Members = .init(memberId: membership.id)
+        let request: LeaveGroupRequest = .init(
+            groupId: group, memberId: membership.id, members: [member])
         try client.withCoordinator(of: group) { broker throws(ClientError) in
             _ = try client.ask(request, of: .broker(broker))
         }
@@ -128,20 +123,14 @@ final class GroupMember {
     }
 
     private func request(_ topics: [String]) -> JoinGroupRequest {
-        var subscription = ConsumerProtocolSubscription()
-        subscription.topics = topics
+        let subscription: ConsumerProtocolSubscription = .init(topics: topics)
         var writer = ByteWriter()
         writer.writeVersioned(subscription, version: 0)
-        var range = JoinGroupRequest.Protocols()
-        range.name = Self.assignor.rawValue
-        range.metadata = writer.intoBuffer().bytes.array
-        var request = JoinGroupRequest()
-        request.groupId = group
-        request.sessionTimeoutMs = Self.sessionMs
-        request.rebalanceTimeoutMs = Self.sessionMs
-        request.protocolType = ConsumerProtocol.type
-        request.protocols = [range]
-        return request
+        let range: JoinGroupRequest.Protocols = .init(
+            name: Self.assignor.rawValue, metadata: writer.intoBuffer().bytes.array)
+        return JoinGroupRequest(
+            groupId: group, sessionTimeoutMs: Self.sessionMs, rebalanceTimeoutMs: Self.sessionMs,
+            protocolType: ConsumerProtocol.type, protocols: [range])
     }
 
     private func ask(_ request: JoinGroupRequest) throws(ClientError) -> JoinGroupResponse {
@@ -163,12 +152,9 @@ final class GroupMember {
 
     /// Sends SyncGroup and returns this member's partitions; the group's leader also computes the assignment.
     private func synchronize(_ joined: JoinGroupResponse) throws(ClientError) -> [PartitionName] {
-        var request = SyncGroupRequest()
-        request.groupId = group
-        request.generationId = joined.generationId
-        request.memberId = joined.memberId
-        request.protocolType = joined.protocolType
-        request.protocolName = joined.protocolName
+        var request: SyncGroupRequest = .init(
+            groupId: group, generationId: joined.generationId, memberId: joined.memberId,
+            protocolType: joined.protocolType, protocolName: joined.protocolName)
         if joined.leader == joined.memberId, !joined.skipAssignment {
             request.assignments = try assignments(of: joined.members)
         }
@@ -209,15 +195,11 @@ final class GroupMember {
         return shares.map { memberID, share in
             var assignment = ConsumerProtocolAssignment()
             assignment.assignedPartitions = share.sorted.map { topicID, partitions in
-                var topic = ConsumerProtocolAssignment.AssignedPartitions()
-                topic.topic = names[Int(topicID.low) - 1]
-                topic.partitions = partitions
-                return topic
+                ConsumerProtocolAssignment.AssignedPartitions(
+                    topic: names[Int(topicID.low) - 1], partitions: partitions)
             }
-            var entry = SyncGroupRequest.Assignments()
-            entry.memberId = memberID
-            entry.assignment = ConsumerProtocol.bytes(assignment, version: 0)
-            return entry
+            return SyncGroupRequest.Assignments(
+                memberId: memberID, assignment: ConsumerProtocol.bytes(assignment, version: 0))
         }
     }
 }

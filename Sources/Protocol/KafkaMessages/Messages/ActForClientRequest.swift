@@ -16,6 +16,13 @@ package struct ActForClientRequest: RequestMessage {
 
     package init() {}
 
+    package init(principalType: String = "", principalName: String = "", clientHostAddress: [UInt8] = [], groups: [String] = []) {
+        self.principalType = principalType
+        self.principalName = principalName
+        self.clientHostAddress = clientHostAddress
+        self.groups = groups
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         principalType = reader.string(true)
         principalName = reader.string(true)

@@ -12,6 +12,10 @@ package struct ActForClientResponse: ResponseMessage {
 
     package init() {}
 
+    package init(errorCode: Int16 = 0) {
+        self.errorCode = errorCode
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         errorCode = reader.int16()
         reader.skipTags(true)

@@ -16,6 +16,13 @@ package struct AddOffsetsToTxnRequest: RequestMessage {
 
     package init() {}
 
+    package init(transactionalId: String = "", producerId: Int64 = 0, producerEpoch: Int16 = 0, groupId: String = "") {
+        self.transactionalId = transactionalId
+        self.producerId = producerId
+        self.producerEpoch = producerEpoch
+        self.groupId = groupId
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         let flexible = version >= 3
         transactionalId = reader.string(flexible)

@@ -22,6 +22,14 @@ package struct AddPartitionsToTxnRequest: RequestMessage {
 
     package init() {}
 
+    package init(transactions: [Transactions] = [], v3AndBelowTransactionalId: String = "", v3AndBelowProducerId: Int64 = 0, v3AndBelowProducerEpoch: Int16 = 0, v3AndBelowTopics: [V3AndBelowTopics] = []) {
+        self.transactions = transactions
+        self.v3AndBelowTransactionalId = v3AndBelowTransactionalId
+        self.v3AndBelowProducerId = v3AndBelowProducerId
+        self.v3AndBelowProducerEpoch = v3AndBelowProducerEpoch
+        self.v3AndBelowTopics = v3AndBelowTopics
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         let flexible = version >= 3
         if version >= 4 {
@@ -60,6 +68,14 @@ package struct AddPartitionsToTxnRequest: RequestMessage {
 
         package init() {}
 
+        package init(transactionalId: String = "", producerId: Int64 = 0, producerEpoch: Int16 = 0, verifyOnly: Bool = false, topics: [Topics] = []) {
+            self.transactionalId = transactionalId
+            self.producerId = producerId
+            self.producerEpoch = producerEpoch
+            self.verifyOnly = verifyOnly
+            self.topics = topics
+        }
+
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             transactionalId = reader.string(true)
             producerId = reader.int64()
@@ -85,6 +101,11 @@ package struct AddPartitionsToTxnRequest: RequestMessage {
 
             package init() {}
 
+            package init(name: String = "", partitions: [Int32] = []) {
+                self.name = name
+                self.partitions = partitions
+            }
+
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 name = reader.string(true)
                 partitions = reader.int32s(true)
@@ -105,6 +126,11 @@ package struct AddPartitionsToTxnRequest: RequestMessage {
         package var partitions: [Int32] = []
 
         package init() {}
+
+        package init(name: String = "", partitions: [Int32] = []) {
+            self.name = name
+            self.partitions = partitions
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             let flexible = version >= 3

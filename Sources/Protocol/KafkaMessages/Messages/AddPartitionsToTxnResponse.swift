@@ -18,6 +18,13 @@ package struct AddPartitionsToTxnResponse: ResponseMessage {
 
     package init() {}
 
+    package init(throttleTimeMs: Int32 = 0, errorCode: Int16 = 0, resultsByTransaction: [ResultsByTransaction] = [], resultsByTopicV3AndBelow: [ResultsByTopicV3AndBelow] = []) {
+        self.throttleTimeMs = throttleTimeMs
+        self.errorCode = errorCode
+        self.resultsByTransaction = resultsByTransaction
+        self.resultsByTopicV3AndBelow = resultsByTopicV3AndBelow
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         let flexible = version >= 3
         throttleTimeMs = reader.int32()
@@ -51,6 +58,11 @@ package struct AddPartitionsToTxnResponse: ResponseMessage {
 
         package init() {}
 
+        package init(transactionalId: String = "", topicResults: [TopicResults] = []) {
+            self.transactionalId = transactionalId
+            self.topicResults = topicResults
+        }
+
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             transactionalId = reader.string(true)
             topicResults = reader.structs(true, version)
@@ -70,6 +82,11 @@ package struct AddPartitionsToTxnResponse: ResponseMessage {
 
             package init() {}
 
+            package init(name: String = "", resultsByPartition: [ResultsByPartition] = []) {
+                self.name = name
+                self.resultsByPartition = resultsByPartition
+            }
+
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 name = reader.string(true)
                 resultsByPartition = reader.structs(true, version)
@@ -88,6 +105,11 @@ package struct AddPartitionsToTxnResponse: ResponseMessage {
                 package var partitionErrorCode: Int16 = 0
 
                 package init() {}
+
+                package init(partitionIndex: Int32 = 0, partitionErrorCode: Int16 = 0) {
+                    self.partitionIndex = partitionIndex
+                    self.partitionErrorCode = partitionErrorCode
+                }
 
                 @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                     partitionIndex = reader.int32()
@@ -111,6 +133,11 @@ package struct AddPartitionsToTxnResponse: ResponseMessage {
 
         package init() {}
 
+        package init(name: String = "", resultsByPartition: [ResultsByPartition] = []) {
+            self.name = name
+            self.resultsByPartition = resultsByPartition
+        }
+
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             let flexible = version >= 3
             name = reader.string(flexible)
@@ -131,6 +158,11 @@ package struct AddPartitionsToTxnResponse: ResponseMessage {
             package var partitionErrorCode: Int16 = 0
 
             package init() {}
+
+            package init(partitionIndex: Int32 = 0, partitionErrorCode: Int16 = 0) {
+                self.partitionIndex = partitionIndex
+                self.partitionErrorCode = partitionErrorCode
+            }
 
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 let flexible = version >= 3

@@ -19,6 +19,15 @@ package struct AddRaftVoterRequest: RequestMessage {
 
     package init() {}
 
+    package init(clusterId: String? = "", timeoutMs: Int32 = 0, voterId: Int32 = 0, voterDirectoryId: Uuid = .zero, listeners: [Listeners] = [], ackWhenCommitted: Bool = true) {
+        self.clusterId = clusterId
+        self.timeoutMs = timeoutMs
+        self.voterId = voterId
+        self.voterDirectoryId = voterDirectoryId
+        self.listeners = listeners
+        self.ackWhenCommitted = ackWhenCommitted
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         clusterId = reader.optionalString(true, nullable: true)
         timeoutMs = reader.int32()
@@ -50,6 +59,12 @@ package struct AddRaftVoterRequest: RequestMessage {
         package var port: UInt16 = 0
 
         package init() {}
+
+        package init(name: String = "", host: String = "", port: UInt16 = 0) {
+            self.name = name
+            self.host = host
+            self.port = port
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             name = reader.string(true)

@@ -14,6 +14,11 @@ package struct AllocateProducerIdsRequest: RequestMessage {
 
     package init() {}
 
+    package init(brokerId: Int32 = 0, brokerEpoch: Int64 = -1) {
+        self.brokerId = brokerId
+        self.brokerEpoch = brokerEpoch
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         brokerId = reader.int32()
         brokerEpoch = reader.int64()

@@ -15,6 +15,13 @@ package struct AllocateProducerIdsResponse: ResponseMessage {
 
     package init() {}
 
+    package init(throttleTimeMs: Int32 = 0, errorCode: Int16 = 0, producerIdStart: Int64 = 0, producerIdLen: Int32 = 0) {
+        self.throttleTimeMs = throttleTimeMs
+        self.errorCode = errorCode
+        self.producerIdStart = producerIdStart
+        self.producerIdLen = producerIdLen
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         throttleTimeMs = reader.int32()
         errorCode = reader.int16()

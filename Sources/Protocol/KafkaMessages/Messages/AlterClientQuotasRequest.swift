@@ -14,6 +14,11 @@ package struct AlterClientQuotasRequest: RequestMessage {
 
     package init() {}
 
+    package init(entries: [Entries] = [], validateOnly: Bool = false) {
+        self.entries = entries
+        self.validateOnly = validateOnly
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         let flexible = version >= 1
         entries = reader.structs(flexible, version)
@@ -35,6 +40,11 @@ package struct AlterClientQuotasRequest: RequestMessage {
 
         package init() {}
 
+        package init(entity: [Entity] = [], ops: [Ops] = []) {
+            self.entity = entity
+            self.ops = ops
+        }
+
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             let flexible = version >= 1
             entity = reader.structs(flexible, version)
@@ -55,6 +65,11 @@ package struct AlterClientQuotasRequest: RequestMessage {
             package var entityName: String? = ""
 
             package init() {}
+
+            package init(entityType: String = "", entityName: String? = "") {
+                self.entityType = entityType
+                self.entityName = entityName
+            }
 
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 let flexible = version >= 1
@@ -78,6 +93,12 @@ package struct AlterClientQuotasRequest: RequestMessage {
             package var remove: Bool = false
 
             package init() {}
+
+            package init(key: String = "", value: Double = 0, remove: Bool = false) {
+                self.key = key
+                self.value = value
+                self.remove = remove
+            }
 
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 let flexible = version >= 1

@@ -13,6 +13,11 @@ package struct AlterClientQuotasResponse: ResponseMessage {
 
     package init() {}
 
+    package init(throttleTimeMs: Int32 = 0, entries: [Entries] = []) {
+        self.throttleTimeMs = throttleTimeMs
+        self.entries = entries
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         let flexible = version >= 1
         throttleTimeMs = reader.int32()
@@ -34,6 +39,12 @@ package struct AlterClientQuotasResponse: ResponseMessage {
         package var entity: [Entity] = []
 
         package init() {}
+
+        package init(errorCode: Int16 = 0, errorMessage: String? = "", entity: [Entity] = []) {
+            self.errorCode = errorCode
+            self.errorMessage = errorMessage
+            self.entity = entity
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             let flexible = version >= 1
@@ -57,6 +68,11 @@ package struct AlterClientQuotasResponse: ResponseMessage {
             package var entityName: String? = ""
 
             package init() {}
+
+            package init(entityType: String = "", entityName: String? = "") {
+                self.entityType = entityType
+                self.entityName = entityName
+            }
 
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 let flexible = version >= 1

@@ -14,6 +14,11 @@ package struct AlterConfigsRequest: RequestMessage {
 
     package init() {}
 
+    package init(resources: [Resources] = [], validateOnly: Bool = false) {
+        self.resources = resources
+        self.validateOnly = validateOnly
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         let flexible = version >= 2
         resources = reader.structs(flexible, version)
@@ -35,6 +40,12 @@ package struct AlterConfigsRequest: RequestMessage {
         package var configs: [Configs] = []
 
         package init() {}
+
+        package init(resourceType: Int8 = 0, resourceName: String = "", configs: [Configs] = []) {
+            self.resourceType = resourceType
+            self.resourceName = resourceName
+            self.configs = configs
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             let flexible = version >= 2
@@ -58,6 +69,11 @@ package struct AlterConfigsRequest: RequestMessage {
             package var value: String? = ""
 
             package init() {}
+
+            package init(name: String = "", value: String? = "") {
+                self.name = name
+                self.value = value
+            }
 
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 let flexible = version >= 2

@@ -13,6 +13,11 @@ package struct AlterConfigsResponse: ResponseMessage {
 
     package init() {}
 
+    package init(throttleTimeMs: Int32 = 0, responses: [Responses] = []) {
+        self.throttleTimeMs = throttleTimeMs
+        self.responses = responses
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         let flexible = version >= 2
         throttleTimeMs = reader.int32()
@@ -35,6 +40,13 @@ package struct AlterConfigsResponse: ResponseMessage {
         package var resourceName: String = ""
 
         package init() {}
+
+        package init(errorCode: Int16 = 0, errorMessage: String? = "", resourceType: Int8 = 0, resourceName: String = "") {
+            self.errorCode = errorCode
+            self.errorMessage = errorMessage
+            self.resourceType = resourceType
+            self.resourceName = resourceName
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             let flexible = version >= 2

@@ -27,6 +27,24 @@ package struct AlterLakeTableRequest: RequestMessage {
 
     package init() {}
 
+    package init(brokerId: Int32 = 0, brokerEpoch: Int64 = 0, action: Int8 = 0, tableId: Uuid = .zero, topicId: Uuid = .zero, leaderEpoch: Int32 = 0, location: String = "", version: Int64 = 0, metadataKey: String = "", nextOffsets: [Int64] = [], lastEpochs: [Int32] = [], epochEnds: String = "", shape: Int8 = 0, erasureCount: Int32 = 0, isWidened: Bool = false) {
+        self.brokerId = brokerId
+        self.brokerEpoch = brokerEpoch
+        self.action = action
+        self.tableId = tableId
+        self.topicId = topicId
+        self.leaderEpoch = leaderEpoch
+        self.location = location
+        self.version = version
+        self.metadataKey = metadataKey
+        self.nextOffsets = nextOffsets
+        self.lastEpochs = lastEpochs
+        self.epochEnds = epochEnds
+        self.shape = shape
+        self.erasureCount = erasureCount
+        self.isWidened = isWidened
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         brokerId = reader.int32()
         brokerEpoch = reader.int64()

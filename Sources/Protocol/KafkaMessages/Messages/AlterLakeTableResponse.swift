@@ -13,6 +13,11 @@ package struct AlterLakeTableResponse: ResponseMessage {
 
     package init() {}
 
+    package init(errorCode: Int16 = 0, errorMessage: String? = nil) {
+        self.errorCode = errorCode
+        self.errorMessage = errorMessage
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         errorCode = reader.int16()
         errorMessage = reader.optionalString(true, nullable: true)

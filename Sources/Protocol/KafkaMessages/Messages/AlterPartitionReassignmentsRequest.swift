@@ -16,6 +16,12 @@ package struct AlterPartitionReassignmentsRequest: RequestMessage {
 
     package init() {}
 
+    package init(timeoutMs: Int32 = 60000, allowReplicationFactorChange: Bool = true, topics: [Topics] = []) {
+        self.timeoutMs = timeoutMs
+        self.allowReplicationFactorChange = allowReplicationFactorChange
+        self.topics = topics
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         timeoutMs = reader.int32()
         if version >= 1 {
@@ -41,6 +47,11 @@ package struct AlterPartitionReassignmentsRequest: RequestMessage {
 
         package init() {}
 
+        package init(name: String = "", partitions: [Partitions] = []) {
+            self.name = name
+            self.partitions = partitions
+        }
+
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             name = reader.string(true)
             partitions = reader.structs(true, version)
@@ -59,6 +70,11 @@ package struct AlterPartitionReassignmentsRequest: RequestMessage {
             package var replicas: [Int32]? = nil
 
             package init() {}
+
+            package init(partitionIndex: Int32 = 0, replicas: [Int32]? = nil) {
+                self.partitionIndex = partitionIndex
+                self.replicas = replicas
+            }
 
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 partitionIndex = reader.int32()

@@ -17,6 +17,14 @@ package struct AlterPartitionReassignmentsResponse: ResponseMessage {
 
     package init() {}
 
+    package init(throttleTimeMs: Int32 = 0, allowReplicationFactorChange: Bool = true, errorCode: Int16 = 0, errorMessage: String? = "", responses: [Responses] = []) {
+        self.throttleTimeMs = throttleTimeMs
+        self.allowReplicationFactorChange = allowReplicationFactorChange
+        self.errorCode = errorCode
+        self.errorMessage = errorMessage
+        self.responses = responses
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         throttleTimeMs = reader.int32()
         if version >= 1 {
@@ -46,6 +54,11 @@ package struct AlterPartitionReassignmentsResponse: ResponseMessage {
 
         package init() {}
 
+        package init(name: String = "", partitions: [Partitions] = []) {
+            self.name = name
+            self.partitions = partitions
+        }
+
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             name = reader.string(true)
             partitions = reader.structs(true, version)
@@ -65,6 +78,12 @@ package struct AlterPartitionReassignmentsResponse: ResponseMessage {
             package var errorMessage: String? = ""
 
             package init() {}
+
+            package init(partitionIndex: Int32 = 0, errorCode: Int16 = 0, errorMessage: String? = "") {
+                self.partitionIndex = partitionIndex
+                self.errorCode = errorCode
+                self.errorMessage = errorMessage
+            }
 
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 partitionIndex = reader.int32()

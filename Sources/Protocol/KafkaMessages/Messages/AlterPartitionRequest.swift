@@ -15,6 +15,12 @@ package struct AlterPartitionRequest: RequestMessage {
 
     package init() {}
 
+    package init(brokerId: Int32 = 0, brokerEpoch: Int64 = -1, topics: [Topics] = []) {
+        self.brokerId = brokerId
+        self.brokerEpoch = brokerEpoch
+        self.topics = topics
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         brokerId = reader.int32()
         brokerEpoch = reader.int64()
@@ -35,6 +41,11 @@ package struct AlterPartitionRequest: RequestMessage {
         package var partitions: [Partitions] = []
 
         package init() {}
+
+        package init(topicId: Uuid = .zero, partitions: [Partitions] = []) {
+            self.topicId = topicId
+            self.partitions = partitions
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             topicId = reader.uuid()
@@ -61,6 +72,16 @@ package struct AlterPartitionRequest: RequestMessage {
             package var tierPointer: [UInt8]? = nil
 
             package init() {}
+
+            package init(partitionIndex: Int32 = 0, leaderEpoch: Int32 = 0, newIsr: [Int32] = [], newIsrWithEpochs: [NewIsrWithEpochs] = [], leaderRecoveryState: Int8 = 0, partitionEpoch: Int32 = 0, tierPointer: [UInt8]? = nil) {
+                self.partitionIndex = partitionIndex
+                self.leaderEpoch = leaderEpoch
+                self.newIsr = newIsr
+                self.newIsrWithEpochs = newIsrWithEpochs
+                self.leaderRecoveryState = leaderRecoveryState
+                self.partitionEpoch = partitionEpoch
+                self.tierPointer = tierPointer
+            }
 
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 partitionIndex = reader.int32()
@@ -107,6 +128,11 @@ package struct AlterPartitionRequest: RequestMessage {
                 package var brokerEpoch: Int64 = -1
 
                 package init() {}
+
+                package init(brokerId: Int32 = 0, brokerEpoch: Int64 = -1) {
+                    self.brokerId = brokerId
+                    self.brokerEpoch = brokerEpoch
+                }
 
                 @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                     brokerId = reader.int32()

@@ -14,6 +14,12 @@ package struct AlterPartitionResponse: ResponseMessage {
 
     package init() {}
 
+    package init(throttleTimeMs: Int32 = 0, errorCode: Int16 = 0, topics: [Topics] = []) {
+        self.throttleTimeMs = throttleTimeMs
+        self.errorCode = errorCode
+        self.topics = topics
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         throttleTimeMs = reader.int32()
         errorCode = reader.int16()
@@ -34,6 +40,11 @@ package struct AlterPartitionResponse: ResponseMessage {
         package var partitions: [Partitions] = []
 
         package init() {}
+
+        package init(topicId: Uuid = .zero, partitions: [Partitions] = []) {
+            self.topicId = topicId
+            self.partitions = partitions
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             topicId = reader.uuid()
@@ -58,6 +69,16 @@ package struct AlterPartitionResponse: ResponseMessage {
             package var partitionEpoch: Int32 = 0
 
             package init() {}
+
+            package init(partitionIndex: Int32 = 0, errorCode: Int16 = 0, leaderId: Int32 = 0, leaderEpoch: Int32 = 0, isr: [Int32] = [], leaderRecoveryState: Int8 = 0, partitionEpoch: Int32 = 0) {
+                self.partitionIndex = partitionIndex
+                self.errorCode = errorCode
+                self.leaderId = leaderId
+                self.leaderEpoch = leaderEpoch
+                self.isr = isr
+                self.leaderRecoveryState = leaderRecoveryState
+                self.partitionEpoch = partitionEpoch
+            }
 
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 partitionIndex = reader.int32()

@@ -13,6 +13,10 @@ package struct AlterReplicaLogDirsRequest: RequestMessage {
 
     package init() {}
 
+    package init(dirs: [Dirs] = []) {
+        self.dirs = dirs
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         let flexible = version >= 2
         dirs = reader.structs(flexible, version)
@@ -31,6 +35,11 @@ package struct AlterReplicaLogDirsRequest: RequestMessage {
         package var topics: [Topics] = []
 
         package init() {}
+
+        package init(path: String = "", topics: [Topics] = []) {
+            self.path = path
+            self.topics = topics
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             let flexible = version >= 2
@@ -52,6 +61,11 @@ package struct AlterReplicaLogDirsRequest: RequestMessage {
             package var partitions: [Int32] = []
 
             package init() {}
+
+            package init(name: String = "", partitions: [Int32] = []) {
+                self.name = name
+                self.partitions = partitions
+            }
 
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 let flexible = version >= 2

@@ -14,6 +14,11 @@ package struct AlterShareGroupOffsetsRequest: RequestMessage {
 
     package init() {}
 
+    package init(groupId: String = "", topics: [Topics] = []) {
+        self.groupId = groupId
+        self.topics = topics
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         groupId = reader.string(true)
         topics = reader.structs(true, version)
@@ -33,6 +38,11 @@ package struct AlterShareGroupOffsetsRequest: RequestMessage {
 
         package init() {}
 
+        package init(topicName: String = "", partitions: [Partitions] = []) {
+            self.topicName = topicName
+            self.partitions = partitions
+        }
+
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             topicName = reader.string(true)
             partitions = reader.structs(true, version)
@@ -51,6 +61,11 @@ package struct AlterShareGroupOffsetsRequest: RequestMessage {
             package var startOffset: Int64 = 0
 
             package init() {}
+
+            package init(partitionIndex: Int32 = 0, startOffset: Int64 = 0) {
+                self.partitionIndex = partitionIndex
+                self.startOffset = startOffset
+            }
 
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 partitionIndex = reader.int32()

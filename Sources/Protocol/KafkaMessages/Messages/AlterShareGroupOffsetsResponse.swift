@@ -15,6 +15,13 @@ package struct AlterShareGroupOffsetsResponse: ResponseMessage {
 
     package init() {}
 
+    package init(throttleTimeMs: Int32 = 0, errorCode: Int16 = 0, errorMessage: String? = nil, responses: [Responses] = []) {
+        self.throttleTimeMs = throttleTimeMs
+        self.errorCode = errorCode
+        self.errorMessage = errorMessage
+        self.responses = responses
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         throttleTimeMs = reader.int32()
         errorCode = reader.int16()
@@ -39,6 +46,12 @@ package struct AlterShareGroupOffsetsResponse: ResponseMessage {
 
         package init() {}
 
+        package init(topicName: String = "", topicId: Uuid = .zero, partitions: [Partitions] = []) {
+            self.topicName = topicName
+            self.topicId = topicId
+            self.partitions = partitions
+        }
+
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             topicName = reader.string(true)
             topicId = reader.uuid()
@@ -60,6 +73,12 @@ package struct AlterShareGroupOffsetsResponse: ResponseMessage {
             package var errorMessage: String? = nil
 
             package init() {}
+
+            package init(partitionIndex: Int32 = 0, errorCode: Int16 = 0, errorMessage: String? = nil) {
+                self.partitionIndex = partitionIndex
+                self.errorCode = errorCode
+                self.errorMessage = errorMessage
+            }
 
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 partitionIndex = reader.int32()

@@ -14,6 +14,11 @@ package struct AlterUserScramCredentialsRequest: RequestMessage {
 
     package init() {}
 
+    package init(deletions: [Deletions] = [], upsertions: [Upsertions] = []) {
+        self.deletions = deletions
+        self.upsertions = upsertions
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         deletions = reader.structs(true, version)
         upsertions = reader.structs(true, version)
@@ -32,6 +37,11 @@ package struct AlterUserScramCredentialsRequest: RequestMessage {
         package var mechanism: Int8 = 0
 
         package init() {}
+
+        package init(name: String = "", mechanism: Int8 = 0) {
+            self.name = name
+            self.mechanism = mechanism
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             name = reader.string(true)
@@ -55,6 +65,14 @@ package struct AlterUserScramCredentialsRequest: RequestMessage {
         package var saltedPassword: [UInt8] = []
 
         package init() {}
+
+        package init(name: String = "", mechanism: Int8 = 0, iterations: Int32 = 0, salt: [UInt8] = [], saltedPassword: [UInt8] = []) {
+            self.name = name
+            self.mechanism = mechanism
+            self.iterations = iterations
+            self.salt = salt
+            self.saltedPassword = saltedPassword
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             name = reader.string(true)

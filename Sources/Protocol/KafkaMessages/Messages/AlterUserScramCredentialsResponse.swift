@@ -13,6 +13,11 @@ package struct AlterUserScramCredentialsResponse: ResponseMessage {
 
     package init() {}
 
+    package init(throttleTimeMs: Int32 = 0, results: [Results] = []) {
+        self.throttleTimeMs = throttleTimeMs
+        self.results = results
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         throttleTimeMs = reader.int32()
         results = reader.structs(true, version)
@@ -32,6 +37,12 @@ package struct AlterUserScramCredentialsResponse: ResponseMessage {
         package var errorMessage: String? = ""
 
         package init() {}
+
+        package init(user: String = "", errorCode: Int16 = 0, errorMessage: String? = "") {
+            self.user = user
+            self.errorCode = errorCode
+            self.errorMessage = errorMessage
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             user = reader.string(true)

@@ -20,6 +20,17 @@ package struct AlterWalRequest: RequestMessage {
 
     package init() {}
 
+    package init(brokerId: Int32 = 0, brokerEpoch: Int64 = 0, isFailing: Bool = false, walId: Uuid = .zero, isFenced: Bool = false, floor: Int64 = 0, releases: [Releases] = [], resignations: [Resignations] = []) {
+        self.brokerId = brokerId
+        self.brokerEpoch = brokerEpoch
+        self.isFailing = isFailing
+        self.walId = walId
+        self.isFenced = isFenced
+        self.floor = floor
+        self.releases = releases
+        self.resignations = resignations
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         brokerId = reader.int32()
         brokerEpoch = reader.int64()
@@ -52,6 +63,12 @@ package struct AlterWalRequest: RequestMessage {
 
         package init() {}
 
+        package init(topicId: Uuid = .zero, partition: Int32 = 0, leaderEpoch: Int32 = 0) {
+            self.topicId = topicId
+            self.partition = partition
+            self.leaderEpoch = leaderEpoch
+        }
+
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             topicId = reader.uuid()
             partition = reader.int32()
@@ -78,6 +95,16 @@ package struct AlterWalRequest: RequestMessage {
         package var lostObject: Int64 = 0
 
         package init() {}
+
+        package init(topicId: Uuid = .zero, partition: Int32 = 0, leaderEpoch: Int32 = 0, firstObject: Int64 = 0, endObject: Int64 = 0, lostEpoch: Int32 = -1, lostObject: Int64 = 0) {
+            self.topicId = topicId
+            self.partition = partition
+            self.leaderEpoch = leaderEpoch
+            self.firstObject = firstObject
+            self.endObject = endObject
+            self.lostEpoch = lostEpoch
+            self.lostObject = lostObject
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             topicId = reader.uuid()

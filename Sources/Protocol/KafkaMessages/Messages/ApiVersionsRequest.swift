@@ -22,6 +22,14 @@ package struct ApiVersionsRequest: RequestMessage {
 
     package init() {}
 
+    package init(clientSoftwareName: String = "", clientSoftwareVersion: String = "", clusterId: String? = nil, nodeId: Int32 = -1, senderClusterId: String = "") {
+        self.clientSoftwareName = clientSoftwareName
+        self.clientSoftwareVersion = clientSoftwareVersion
+        self.clusterId = clusterId
+        self.nodeId = nodeId
+        self.senderClusterId = senderClusterId
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         let flexible = version >= 3
         if version >= 3 {

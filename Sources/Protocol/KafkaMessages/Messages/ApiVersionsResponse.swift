@@ -31,6 +31,20 @@ package struct ApiVersionsResponse: ResponseMessage {
 
     package init() {}
 
+    package init(errorCode: Int16 = 0, apiKeys: [ApiKeys] = [], throttleTimeMs: Int32 = 0, supportedFeatures: [SupportedFeatures] = [], finalizedFeaturesEpoch: Int64 = -1, finalizedFeatures: [FinalizedFeatures] = [], zkMigrationReady: Bool = false, incarnation: Uuid = .zero, nodeId: Int32 = -1, isOtherCluster: Bool = false, isWaiting: Bool = false) {
+        self.errorCode = errorCode
+        self.apiKeys = apiKeys
+        self.throttleTimeMs = throttleTimeMs
+        self.supportedFeatures = supportedFeatures
+        self.finalizedFeaturesEpoch = finalizedFeaturesEpoch
+        self.finalizedFeatures = finalizedFeatures
+        self.zkMigrationReady = zkMigrationReady
+        self.incarnation = incarnation
+        self.nodeId = nodeId
+        self.isOtherCluster = isOtherCluster
+        self.isWaiting = isWaiting
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         let flexible = version >= 3
         errorCode = reader.int16()
@@ -116,6 +130,12 @@ package struct ApiVersionsResponse: ResponseMessage {
 
         package init() {}
 
+        package init(apiKey: Int16 = 0, minVersion: Int16 = 0, maxVersion: Int16 = 0) {
+            self.apiKey = apiKey
+            self.minVersion = minVersion
+            self.maxVersion = maxVersion
+        }
+
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             let flexible = version >= 3
             apiKey = reader.int16()
@@ -141,6 +161,12 @@ package struct ApiVersionsResponse: ResponseMessage {
 
         package init() {}
 
+        package init(name: String = "", minVersion: Int16 = 0, maxVersion: Int16 = 0) {
+            self.name = name
+            self.minVersion = minVersion
+            self.maxVersion = maxVersion
+        }
+
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             name = reader.string(true)
             minVersion = reader.int16()
@@ -163,6 +189,12 @@ package struct ApiVersionsResponse: ResponseMessage {
         package var minVersionLevel: Int16 = 0
 
         package init() {}
+
+        package init(name: String = "", maxVersionLevel: Int16 = 0, minVersionLevel: Int16 = 0) {
+            self.name = name
+            self.maxVersionLevel = maxVersionLevel
+            self.minVersionLevel = minVersionLevel
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             name = reader.string(true)

@@ -21,6 +21,18 @@ package struct AskLakeRequest: RequestMessage {
 
     package init() {}
 
+    package init(question: Int8 = 0, table: String = "", timeoutMs: Int32 = 0, isForwarded: Bool = false, topicId: Uuid = .zero, partitions: [Partitions] = [], order: Order = Order(), deletion: Deletion = Deletion(), awaitsDefaults: Bool = false) {
+        self.question = question
+        self.table = table
+        self.timeoutMs = timeoutMs
+        self.isForwarded = isForwarded
+        self.topicId = topicId
+        self.partitions = partitions
+        self.order = order
+        self.deletion = deletion
+        self.awaitsDefaults = awaitsDefaults
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         question = reader.int8()
         table = reader.string(true)
@@ -74,6 +86,19 @@ package struct AskLakeRequest: RequestMessage {
         package var takesOverRows: Bool = false
 
         package init() {}
+
+        package init(index: Int32 = 0, leaderEpoch: Int32 = 0, nextOffset: Int64 = 0, lastEpoch: Int32 = 0, endOffset: Int64 = 0, epochEnds: String = "", firstEnd: Int64 = 0, copiedEnd: Int64 = 0, knownPartitionCount: Int32 = 0, takesOverRows: Bool = false) {
+            self.index = index
+            self.leaderEpoch = leaderEpoch
+            self.nextOffset = nextOffset
+            self.lastEpoch = lastEpoch
+            self.endOffset = endOffset
+            self.epochEnds = epochEnds
+            self.firstEnd = firstEnd
+            self.copiedEnd = copiedEnd
+            self.knownPartitionCount = knownPartitionCount
+            self.takesOverRows = takesOverRows
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             index = reader.int32()
@@ -145,6 +170,20 @@ package struct AskLakeRequest: RequestMessage {
 
         package init() {}
 
+        package init(location: String = "", instantMs: Int64 = 0, columns: [UInt8] = [], spec: [UInt8] = [], keyMode: String = "", valueMode: String = "", isUrgent: Bool = false, shape: Int8 = 0, metadataKey: String = "", version: Int64 = 0, tableId: Uuid = .zero) {
+            self.location = location
+            self.instantMs = instantMs
+            self.columns = columns
+            self.spec = spec
+            self.keyMode = keyMode
+            self.valueMode = valueMode
+            self.isUrgent = isUrgent
+            self.shape = shape
+            self.metadataKey = metadataKey
+            self.version = version
+            self.tableId = tableId
+        }
+
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             location = reader.string(true)
             instantMs = reader.int64()
@@ -208,6 +247,16 @@ package struct AskLakeRequest: RequestMessage {
         package var principal: String = ""
 
         package init() {}
+
+        package init(id: Uuid = .zero, condition: String = "", nowMs: Int64 = 0, keyFormat: String = "", graceMs: Int64 = 0, isDryRun: Bool = false, principal: String = "") {
+            self.id = id
+            self.condition = condition
+            self.nowMs = nowMs
+            self.keyFormat = keyFormat
+            self.graceMs = graceMs
+            self.isDryRun = isDryRun
+            self.principal = principal
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             id = reader.uuid()

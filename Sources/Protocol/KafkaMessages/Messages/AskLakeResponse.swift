@@ -25,6 +25,23 @@ package struct AskLakeResponse: ResponseMessage {
 
     package init() {}
 
+    package init(errorCode: Int16 = 0, errorMessage: String? = nil, partitions: [Partitions] = [], files: [UInt8] = [], neededSchemas: [String] = [], badRecords: Int64 = 0, tables: [Tables] = [], findings: Findings = Findings(), removedFiles: [UInt8] = [], deletions: [Deletions] = [], sourceLayouts: [UInt8] = [], truncatedEnd: Int64 = 0, lacksDefaults: Bool = false, clockMs: Int64 = 0) {
+        self.errorCode = errorCode
+        self.errorMessage = errorMessage
+        self.partitions = partitions
+        self.files = files
+        self.neededSchemas = neededSchemas
+        self.badRecords = badRecords
+        self.tables = tables
+        self.findings = findings
+        self.removedFiles = removedFiles
+        self.deletions = deletions
+        self.sourceLayouts = sourceLayouts
+        self.truncatedEnd = truncatedEnd
+        self.lacksDefaults = lacksDefaults
+        self.clockMs = clockMs
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         errorCode = reader.int16()
         errorMessage = reader.optionalString(true, nullable: true)
@@ -109,6 +126,24 @@ package struct AskLakeResponse: ResponseMessage {
         package var timesMs: [Int64] = []
 
         package init() {}
+
+        package init(index: Int32 = 0, errorCode: Int16 = 0, problem: String? = nil, startOffset: Int64 = 0, nextOffset: Int64 = 0, lastEpoch: Int32 = 0, endOffset: Int64 = 0, isAtEnd: Bool = false, gapStart: Int64 = 0, gapEnd: Int64 = 0, runs: [Int64] = [], epochEnds: String = "", closing: Int64 = -1, compactedOffsets: Int64 = 0, timesMs: [Int64] = []) {
+            self.index = index
+            self.errorCode = errorCode
+            self.problem = problem
+            self.startOffset = startOffset
+            self.nextOffset = nextOffset
+            self.lastEpoch = lastEpoch
+            self.endOffset = endOffset
+            self.isAtEnd = isAtEnd
+            self.gapStart = gapStart
+            self.gapEnd = gapEnd
+            self.runs = runs
+            self.epochEnds = epochEnds
+            self.closing = closing
+            self.compactedOffsets = compactedOffsets
+            self.timesMs = timesMs
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             index = reader.int32()
@@ -199,6 +234,34 @@ package struct AskLakeResponse: ResponseMessage {
         package var hasErasures: Bool = false
 
         package init() {}
+
+        package init(name: String = "", topic: String = "", state: String = "", location: String = "", formats: [String] = [], version: Int64 = 0, nextOffsets: [Int64] = [], committer: Int32 = -1, commitTimeMs: Int64 = -1, rows: Int64 = -1, files: Int64 = -1, bytes: Int64 = -1, snapshots: Int32 = -1, badRecords: Int64 = -1, lostOffsets: Int64 = -1, lag: Int64 = -1, lastError: String? = nil, outsideName: String? = nil, mode: String = "", filesWithoutDefaults: Int64 = -1, splitFields: [SplitFields] = [], maySplitKeys: Bool = false, remarks: [String] = [], mayBeShared: Bool = false, hasErasures: Bool = false) {
+            self.name = name
+            self.topic = topic
+            self.state = state
+            self.location = location
+            self.formats = formats
+            self.version = version
+            self.nextOffsets = nextOffsets
+            self.committer = committer
+            self.commitTimeMs = commitTimeMs
+            self.rows = rows
+            self.files = files
+            self.bytes = bytes
+            self.snapshots = snapshots
+            self.badRecords = badRecords
+            self.lostOffsets = lostOffsets
+            self.lag = lag
+            self.lastError = lastError
+            self.outsideName = outsideName
+            self.mode = mode
+            self.filesWithoutDefaults = filesWithoutDefaults
+            self.splitFields = splitFields
+            self.maySplitKeys = maySplitKeys
+            self.remarks = remarks
+            self.mayBeShared = mayBeShared
+            self.hasErasures = hasErasures
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             name = reader.string(true)
@@ -298,6 +361,11 @@ package struct AskLakeResponse: ResponseMessage {
 
             package init() {}
 
+            package init(columns: [String] = [], reason: String = "") {
+                self.columns = columns
+                self.reason = reason
+            }
+
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 columns = reader.strings(true)
                 reason = reader.string(true)
@@ -329,6 +397,22 @@ package struct AskLakeResponse: ResponseMessage {
         package var changedRows: Int64 = 0
 
         package init() {}
+
+        package init(files: Int64 = 0, rows: Int64 = 0, comparedRows: Int64 = 0, repeatedRows: Int64 = 0, earlyRows: Int64 = 0, missingRows: Int64 = 0, surplusRows: Int64 = 0, problems: [String] = [], deletedRows: Int64 = 0, splitKeyCount: Int64 = 0, splitKeys: [SplitKeys] = [], sampledRows: Int64 = 0, changedRows: Int64 = 0) {
+            self.files = files
+            self.rows = rows
+            self.comparedRows = comparedRows
+            self.repeatedRows = repeatedRows
+            self.earlyRows = earlyRows
+            self.missingRows = missingRows
+            self.surplusRows = surplusRows
+            self.problems = problems
+            self.deletedRows = deletedRows
+            self.splitKeyCount = splitKeyCount
+            self.splitKeys = splitKeys
+            self.sampledRows = sampledRows
+            self.changedRows = changedRows
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             files = reader.int64()
@@ -398,6 +482,13 @@ package struct AskLakeResponse: ResponseMessage {
 
             package init() {}
 
+            package init(key: [UInt8] = [], partition: Int32 = 0, offset: Int64 = 0, newerPartition: Int32 = 0) {
+                self.key = key
+                self.partition = partition
+                self.offset = offset
+                self.newerPartition = newerPartition
+            }
+
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 key = reader.bytes(true)
                 partition = reader.int32()
@@ -427,6 +518,16 @@ package struct AskLakeResponse: ResponseMessage {
         package var problems: [String] = []
 
         package init() {}
+
+        package init(table: String = "", rows: Int64 = 0, hiddenRows: Int64 = 0, undecodedRows: Int64 = 0, files: Int64 = 0, purgeTimeMs: Int64 = -1, problems: [String] = []) {
+            self.table = table
+            self.rows = rows
+            self.hiddenRows = hiddenRows
+            self.undecodedRows = undecodedRows
+            self.files = files
+            self.purgeTimeMs = purgeTimeMs
+            self.problems = problems
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             table = reader.string(true)

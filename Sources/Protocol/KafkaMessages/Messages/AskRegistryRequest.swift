@@ -21,6 +21,18 @@ package struct AskRegistryRequest: RequestMessage {
 
     package init() {}
 
+    package init(question: Int8 = 0, leaderEpoch: Int32 = 0, position: Position = Position(), timeoutMs: Int32 = 0, method: String = "", segments: [String] = [], query: [Query] = [], body: [UInt8] = [], rights: [Rights] = []) {
+        self.question = question
+        self.leaderEpoch = leaderEpoch
+        self.position = position
+        self.timeoutMs = timeoutMs
+        self.method = method
+        self.segments = segments
+        self.query = query
+        self.body = body
+        self.rights = rights
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         question = reader.int8()
         leaderEpoch = reader.int32()
@@ -57,6 +69,14 @@ package struct AskRegistryRequest: RequestMessage {
 
         package init() {}
 
+        package init(topicId: Uuid = .zero, startOffset: Int64 = 0, purgeEnd: Int64 = 0, nextOffset: Int64 = 0, lastEpoch: Int32 = 0) {
+            self.topicId = topicId
+            self.startOffset = startOffset
+            self.purgeEnd = purgeEnd
+            self.nextOffset = nextOffset
+            self.lastEpoch = lastEpoch
+        }
+
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             topicId = reader.uuid()
             startOffset = reader.int64()
@@ -83,6 +103,11 @@ package struct AskRegistryRequest: RequestMessage {
 
         package init() {}
 
+        package init(name: String = "", value: String = "") {
+            self.name = name
+            self.value = value
+        }
+
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             name = reader.string(true)
             value = reader.string(true)
@@ -103,6 +128,12 @@ package struct AskRegistryRequest: RequestMessage {
         package var isGranted: Bool = false
 
         package init() {}
+
+        package init(operation: Int8 = 0, topic: String? = nil, isGranted: Bool = false) {
+            self.operation = operation
+            self.topic = topic
+            self.isGranted = isGranted
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             operation = reader.int8()

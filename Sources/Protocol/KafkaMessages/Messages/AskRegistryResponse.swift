@@ -17,6 +17,15 @@ package struct AskRegistryResponse: ResponseMessage {
 
     package init() {}
 
+    package init(errorCode: Int16 = 0, page: Page = Page(), hasMembers: Bool = false, status: Int16 = 0, body: [UInt8] = [], rights: [Rights] = []) {
+        self.errorCode = errorCode
+        self.page = page
+        self.hasMembers = hasMembers
+        self.status = status
+        self.body = body
+        self.rights = rights
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         errorCode = reader.int16()
         page = Page(fieldsFrom: &reader, version: version)
@@ -48,6 +57,15 @@ package struct AskRegistryResponse: ResponseMessage {
 
         package init() {}
 
+        package init(topicId: Uuid = .zero, startOffset: Int64 = 0, purgeEnd: Int64 = 0, isFirst: Bool = false, committedEnd: Int64 = 0, batches: [UInt8] = []) {
+            self.topicId = topicId
+            self.startOffset = startOffset
+            self.purgeEnd = purgeEnd
+            self.isFirst = isFirst
+            self.committedEnd = committedEnd
+            self.batches = batches
+        }
+
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             topicId = reader.uuid()
             startOffset = reader.int64()
@@ -75,6 +93,11 @@ package struct AskRegistryResponse: ResponseMessage {
         package var topic: String? = nil
 
         package init() {}
+
+        package init(operation: Int8 = 0, topic: String? = nil) {
+            self.operation = operation
+            self.topic = topic
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             operation = reader.int8()

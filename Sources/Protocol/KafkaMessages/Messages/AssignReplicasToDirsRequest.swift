@@ -17,6 +17,14 @@ package struct AssignReplicasToDirsRequest: RequestMessage {
 
     package init() {}
 
+    package init(brokerId: Int32 = 0, brokerEpoch: Int64 = -1, directories: [Directories] = [], logs: [Logs] = [], storedOffset: Int64 = -1) {
+        self.brokerId = brokerId
+        self.brokerEpoch = brokerEpoch
+        self.directories = directories
+        self.logs = logs
+        self.storedOffset = storedOffset
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         brokerId = reader.int32()
         brokerEpoch = reader.int64()
@@ -55,6 +63,11 @@ package struct AssignReplicasToDirsRequest: RequestMessage {
 
         package init() {}
 
+        package init(id: Uuid = .zero, topics: [Topics] = []) {
+            self.id = id
+            self.topics = topics
+        }
+
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             id = reader.uuid()
             topics = reader.structs(true, version)
@@ -74,6 +87,11 @@ package struct AssignReplicasToDirsRequest: RequestMessage {
 
             package init() {}
 
+            package init(topicId: Uuid = .zero, partitions: [Partitions] = []) {
+                self.topicId = topicId
+                self.partitions = partitions
+            }
+
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 topicId = reader.uuid()
                 partitions = reader.structs(true, version)
@@ -91,6 +109,10 @@ package struct AssignReplicasToDirsRequest: RequestMessage {
                 package var partitionIndex: Int32 = 0
 
                 package init() {}
+
+                package init(partitionIndex: Int32 = 0) {
+                    self.partitionIndex = partitionIndex
+                }
 
                 @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                     partitionIndex = reader.int32()
@@ -115,6 +137,15 @@ package struct AssignReplicasToDirsRequest: RequestMessage {
         package var endOffset: Int64 = 0
 
         package init() {}
+
+        package init(topicId: Uuid = .zero, partitionIndex: Int32 = 0, leaderEpoch: Int32 = 0, condition: Int8 = 0, lastEpoch: Int32 = 0, endOffset: Int64 = 0) {
+            self.topicId = topicId
+            self.partitionIndex = partitionIndex
+            self.leaderEpoch = leaderEpoch
+            self.condition = condition
+            self.lastEpoch = lastEpoch
+            self.endOffset = endOffset
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             topicId = reader.uuid()

@@ -14,6 +14,12 @@ package struct AssignReplicasToDirsResponse: ResponseMessage {
 
     package init() {}
 
+    package init(throttleTimeMs: Int32 = 0, errorCode: Int16 = 0, directories: [Directories] = []) {
+        self.throttleTimeMs = throttleTimeMs
+        self.errorCode = errorCode
+        self.directories = directories
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         throttleTimeMs = reader.int32()
         errorCode = reader.int16()
@@ -35,6 +41,11 @@ package struct AssignReplicasToDirsResponse: ResponseMessage {
 
         package init() {}
 
+        package init(id: Uuid = .zero, topics: [Topics] = []) {
+            self.id = id
+            self.topics = topics
+        }
+
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             id = reader.uuid()
             topics = reader.structs(true, version)
@@ -54,6 +65,11 @@ package struct AssignReplicasToDirsResponse: ResponseMessage {
 
             package init() {}
 
+            package init(topicId: Uuid = .zero, partitions: [Partitions] = []) {
+                self.topicId = topicId
+                self.partitions = partitions
+            }
+
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 topicId = reader.uuid()
                 partitions = reader.structs(true, version)
@@ -72,6 +88,11 @@ package struct AssignReplicasToDirsResponse: ResponseMessage {
                 package var errorCode: Int16 = 0
 
                 package init() {}
+
+                package init(partitionIndex: Int32 = 0, errorCode: Int16 = 0) {
+                    self.partitionIndex = partitionIndex
+                    self.errorCode = errorCode
+                }
 
                 @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                     partitionIndex = reader.int32()

@@ -20,6 +20,14 @@ package struct BeginQuorumEpochRequest: RequestMessage {
 
     package init() {}
 
+    package init(clusterId: String? = nil, voterId: Int32 = -1, topics: [Topics] = [], leaderEndpoints: [LeaderEndpoints] = [], sender: Sender = Sender()) {
+        self.clusterId = clusterId
+        self.voterId = voterId
+        self.topics = topics
+        self.leaderEndpoints = leaderEndpoints
+        self.sender = sender
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         let flexible = version >= 1
         clusterId = reader.optionalString(flexible, nullable: true)
@@ -68,6 +76,11 @@ package struct BeginQuorumEpochRequest: RequestMessage {
 
         package init() {}
 
+        package init(topicName: String = "", partitions: [Partitions] = []) {
+            self.topicName = topicName
+            self.partitions = partitions
+        }
+
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             let flexible = version >= 1
             topicName = reader.string(flexible)
@@ -91,6 +104,13 @@ package struct BeginQuorumEpochRequest: RequestMessage {
             package var leaderEpoch: Int32 = 0
 
             package init() {}
+
+            package init(partitionIndex: Int32 = 0, voterDirectoryId: Uuid = .zero, leaderId: Int32 = 0, leaderEpoch: Int32 = 0) {
+                self.partitionIndex = partitionIndex
+                self.voterDirectoryId = voterDirectoryId
+                self.leaderId = leaderId
+                self.leaderEpoch = leaderEpoch
+            }
 
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 let flexible = version >= 1
@@ -124,6 +144,12 @@ package struct BeginQuorumEpochRequest: RequestMessage {
 
         package init() {}
 
+        package init(name: String = "", host: String = "", port: UInt16 = 0) {
+            self.name = name
+            self.host = host
+            self.port = port
+        }
+
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             name = reader.string(true)
             host = reader.string(true)
@@ -150,6 +176,16 @@ package struct BeginQuorumEpochRequest: RequestMessage {
         package var committedChecksum: Int32 = 0
 
         package init() {}
+
+        package init(nodeId: Int32 = 0, incarnation: Uuid = .zero, birthId: Uuid = .zero, birthOffset: Int64 = 0, committedEnd: Int64 = 0, committedEpoch: Int32 = -1, committedChecksum: Int32 = 0) {
+            self.nodeId = nodeId
+            self.incarnation = incarnation
+            self.birthId = birthId
+            self.birthOffset = birthOffset
+            self.committedEnd = committedEnd
+            self.committedEpoch = committedEpoch
+            self.committedChecksum = committedChecksum
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             nodeId = reader.int32()

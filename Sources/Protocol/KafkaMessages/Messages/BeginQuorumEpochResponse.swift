@@ -15,6 +15,12 @@ package struct BeginQuorumEpochResponse: ResponseMessage {
 
     package init() {}
 
+    package init(errorCode: Int16 = 0, topics: [Topics] = [], nodeEndpoints: [NodeEndpoints] = []) {
+        self.errorCode = errorCode
+        self.topics = topics
+        self.nodeEndpoints = nodeEndpoints
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         let flexible = version >= 1
         errorCode = reader.int16()
@@ -51,6 +57,11 @@ package struct BeginQuorumEpochResponse: ResponseMessage {
 
         package init() {}
 
+        package init(topicName: String = "", partitions: [Partitions] = []) {
+            self.topicName = topicName
+            self.partitions = partitions
+        }
+
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             let flexible = version >= 1
             topicName = reader.string(flexible)
@@ -73,6 +84,13 @@ package struct BeginQuorumEpochResponse: ResponseMessage {
             package var leaderEpoch: Int32 = 0
 
             package init() {}
+
+            package init(partitionIndex: Int32 = 0, errorCode: Int16 = 0, leaderId: Int32 = 0, leaderEpoch: Int32 = 0) {
+                self.partitionIndex = partitionIndex
+                self.errorCode = errorCode
+                self.leaderId = leaderId
+                self.leaderEpoch = leaderEpoch
+            }
 
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 let flexible = version >= 1
@@ -101,6 +119,12 @@ package struct BeginQuorumEpochResponse: ResponseMessage {
         package var port: UInt16 = 0
 
         package init() {}
+
+        package init(nodeId: Int32 = 0, host: String = "", port: UInt16 = 0) {
+            self.nodeId = nodeId
+            self.host = host
+            self.port = port
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             nodeId = reader.int32()

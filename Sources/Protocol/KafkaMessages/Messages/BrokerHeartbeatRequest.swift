@@ -31,6 +31,21 @@ package struct BrokerHeartbeatRequest: RequestMessage {
 
     package init() {}
 
+    package init(brokerId: Int32 = 0, brokerEpoch: Int64 = -1, currentMetadataOffset: Int64 = 0, wantFence: Bool = false, wantShutDown: Bool = false, offlineLogDirs: [Uuid] = [], cordonedLogDirs: [Uuid]? = nil, troubledLogDirs: [Uuid] = [], doubtfulLogDirs: [Uuid] = [], failedReplicas: [FailedReplicas] = [], isMetadataDoubtful: Bool = false, unindexedTopics: [Uuid] = []) {
+        self.brokerId = brokerId
+        self.brokerEpoch = brokerEpoch
+        self.currentMetadataOffset = currentMetadataOffset
+        self.wantFence = wantFence
+        self.wantShutDown = wantShutDown
+        self.offlineLogDirs = offlineLogDirs
+        self.cordonedLogDirs = cordonedLogDirs
+        self.troubledLogDirs = troubledLogDirs
+        self.doubtfulLogDirs = doubtfulLogDirs
+        self.failedReplicas = failedReplicas
+        self.isMetadataDoubtful = isMetadataDoubtful
+        self.unindexedTopics = unindexedTopics
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         brokerId = reader.int32()
         brokerEpoch = reader.int64()
@@ -102,6 +117,11 @@ package struct BrokerHeartbeatRequest: RequestMessage {
         package var partitions: [Int32] = []
 
         package init() {}
+
+        package init(topicId: Uuid = .zero, partitions: [Int32] = []) {
+            self.topicId = topicId
+            self.partitions = partitions
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             topicId = reader.uuid()

@@ -18,6 +18,15 @@ package struct BrokerHeartbeatResponse: ResponseMessage {
 
     package init() {}
 
+    package init(throttleTimeMs: Int32 = 0, errorCode: Int16 = 0, isCaughtUp: Bool = false, isFenced: Bool = true, shouldShutDown: Bool = false, metadataOffset: Int64 = -1) {
+        self.throttleTimeMs = throttleTimeMs
+        self.errorCode = errorCode
+        self.isCaughtUp = isCaughtUp
+        self.isFenced = isFenced
+        self.shouldShutDown = shouldShutDown
+        self.metadataOffset = metadataOffset
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         throttleTimeMs = reader.int32()
         errorCode = reader.int16()

@@ -30,6 +30,24 @@ package struct BrokerRegistrationRequest: RequestMessage {
 
     package init() {}
 
+    package init(brokerId: Int32 = 0, clusterId: String = "", incarnationId: Uuid = .zero, listeners: [Listeners] = [], features: [Features] = [], rack: String? = "", isMigratingZkBroker: Bool = false, logDirs: [Uuid] = [], previousBrokerEpoch: Int64 = -1, storedEpochs: [StoredEpochs] = [], hasAbandonedHistory: Bool = false, isRestored: Bool = false, doubtfulLogs: [DoubtfulLogs] = [], relayPorts: String = "", settings: [String] = []) {
+        self.brokerId = brokerId
+        self.clusterId = clusterId
+        self.incarnationId = incarnationId
+        self.listeners = listeners
+        self.features = features
+        self.rack = rack
+        self.isMigratingZkBroker = isMigratingZkBroker
+        self.logDirs = logDirs
+        self.previousBrokerEpoch = previousBrokerEpoch
+        self.storedEpochs = storedEpochs
+        self.hasAbandonedHistory = hasAbandonedHistory
+        self.isRestored = isRestored
+        self.doubtfulLogs = doubtfulLogs
+        self.relayPorts = relayPorts
+        self.settings = settings
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         brokerId = reader.int32()
         clusterId = reader.string(true)
@@ -118,6 +136,13 @@ package struct BrokerRegistrationRequest: RequestMessage {
 
         package init() {}
 
+        package init(name: String = "", host: String = "", port: UInt16 = 0, securityProtocol: Int16 = 0) {
+            self.name = name
+            self.host = host
+            self.port = port
+            self.securityProtocol = securityProtocol
+        }
+
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             name = reader.string(true)
             host = reader.string(true)
@@ -143,6 +168,12 @@ package struct BrokerRegistrationRequest: RequestMessage {
 
         package init() {}
 
+        package init(name: String = "", minSupportedVersion: Int16 = 0, maxSupportedVersion: Int16 = 0) {
+            self.name = name
+            self.minSupportedVersion = minSupportedVersion
+            self.maxSupportedVersion = maxSupportedVersion
+        }
+
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             name = reader.string(true)
             minSupportedVersion = reader.int16()
@@ -165,6 +196,11 @@ package struct BrokerRegistrationRequest: RequestMessage {
 
         package init() {}
 
+        package init(ids: [Uuid] = [], brokerEpoch: Int64 = 0) {
+            self.ids = ids
+            self.brokerEpoch = brokerEpoch
+        }
+
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             ids = reader.uuids(true)
             brokerEpoch = reader.int64()
@@ -185,6 +221,12 @@ package struct BrokerRegistrationRequest: RequestMessage {
         package var isShortened: Bool = false
 
         package init() {}
+
+        package init(topicId: Uuid = .zero, partitionIndex: Int32 = 0, isShortened: Bool = false) {
+            self.topicId = topicId
+            self.partitionIndex = partitionIndex
+            self.isShortened = isShortened
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             topicId = reader.uuid()

@@ -13,6 +13,11 @@ package struct ConsumerGroupDescribeResponse: ResponseMessage {
 
     package init() {}
 
+    package init(throttleTimeMs: Int32 = 0, groups: [Groups] = []) {
+        self.throttleTimeMs = throttleTimeMs
+        self.groups = groups
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         throttleTimeMs = reader.int32()
         groups = reader.structs(true, version)
@@ -38,6 +43,18 @@ package struct ConsumerGroupDescribeResponse: ResponseMessage {
         package var authorizedOperations: Int32 = -2147483648
 
         package init() {}
+
+        package init(errorCode: Int16 = 0, errorMessage: String? = nil, groupId: String = "", groupState: String = "", groupEpoch: Int32 = 0, assignmentEpoch: Int32 = 0, assignorName: String = "", members: [Members] = [], authorizedOperations: Int32 = -2147483648) {
+            self.errorCode = errorCode
+            self.errorMessage = errorMessage
+            self.groupId = groupId
+            self.groupState = groupState
+            self.groupEpoch = groupEpoch
+            self.assignmentEpoch = assignmentEpoch
+            self.assignorName = assignorName
+            self.members = members
+            self.authorizedOperations = authorizedOperations
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             errorCode = reader.int16()
@@ -82,6 +99,20 @@ package struct ConsumerGroupDescribeResponse: ResponseMessage {
 
             package init() {}
 
+            package init(memberId: String = "", instanceId: String? = nil, rackId: String? = nil, memberEpoch: Int32 = 0, clientId: String = "", clientHost: String = "", subscribedTopicNames: [String] = [], subscribedTopicRegex: String? = nil, assignment: Assignment = Assignment(), targetAssignment: TargetAssignment = TargetAssignment(), memberType: Int8 = -1) {
+                self.memberId = memberId
+                self.instanceId = instanceId
+                self.rackId = rackId
+                self.memberEpoch = memberEpoch
+                self.clientId = clientId
+                self.clientHost = clientHost
+                self.subscribedTopicNames = subscribedTopicNames
+                self.subscribedTopicRegex = subscribedTopicRegex
+                self.assignment = assignment
+                self.targetAssignment = targetAssignment
+                self.memberType = memberType
+            }
+
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 memberId = reader.string(true)
                 instanceId = reader.optionalString(true, nullable: true)
@@ -122,6 +153,10 @@ package struct ConsumerGroupDescribeResponse: ResponseMessage {
 
                 package init() {}
 
+                package init(topicPartitions: [TopicPartitions] = []) {
+                    self.topicPartitions = topicPartitions
+                }
+
                 @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                     topicPartitions = reader.structs(true, version)
                     reader.skipTags(true)
@@ -139,6 +174,12 @@ package struct ConsumerGroupDescribeResponse: ResponseMessage {
                     package var partitions: [Int32] = []
 
                     package init() {}
+
+                    package init(topicId: Uuid = .zero, topicName: String = "", partitions: [Int32] = []) {
+                        self.topicId = topicId
+                        self.topicName = topicName
+                        self.partitions = partitions
+                    }
 
                     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                         topicId = reader.uuid()
@@ -162,6 +203,10 @@ package struct ConsumerGroupDescribeResponse: ResponseMessage {
 
                 package init() {}
 
+                package init(topicPartitions: [TopicPartitions] = []) {
+                    self.topicPartitions = topicPartitions
+                }
+
                 @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                     topicPartitions = reader.structs(true, version)
                     reader.skipTags(true)
@@ -179,6 +224,12 @@ package struct ConsumerGroupDescribeResponse: ResponseMessage {
                     package var partitions: [Int32] = []
 
                     package init() {}
+
+                    package init(topicId: Uuid = .zero, topicName: String = "", partitions: [Int32] = []) {
+                        self.topicId = topicId
+                        self.topicName = topicName
+                        self.partitions = partitions
+                    }
 
                     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                         topicId = reader.uuid()

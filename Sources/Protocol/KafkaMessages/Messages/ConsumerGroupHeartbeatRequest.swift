@@ -23,6 +23,19 @@ package struct ConsumerGroupHeartbeatRequest: RequestMessage {
 
     package init() {}
 
+    package init(groupId: String = "", memberId: String = "", memberEpoch: Int32 = 0, instanceId: String? = nil, rackId: String? = nil, rebalanceTimeoutMs: Int32 = -1, subscribedTopicNames: [String]? = nil, subscribedTopicRegex: String? = nil, serverAssignor: String? = nil, topicPartitions: [TopicPartitions]? = nil) {
+        self.groupId = groupId
+        self.memberId = memberId
+        self.memberEpoch = memberEpoch
+        self.instanceId = instanceId
+        self.rackId = rackId
+        self.rebalanceTimeoutMs = rebalanceTimeoutMs
+        self.subscribedTopicNames = subscribedTopicNames
+        self.subscribedTopicRegex = subscribedTopicRegex
+        self.serverAssignor = serverAssignor
+        self.topicPartitions = topicPartitions
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         groupId = reader.string(true)
         memberId = reader.string(true)
@@ -61,6 +74,11 @@ package struct ConsumerGroupHeartbeatRequest: RequestMessage {
         package var partitions: [Int32] = []
 
         package init() {}
+
+        package init(topicId: Uuid = .zero, partitions: [Int32] = []) {
+            self.topicId = topicId
+            self.partitions = partitions
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             topicId = reader.uuid()

@@ -18,6 +18,16 @@ package struct ConsumerGroupHeartbeatResponse: ResponseMessage {
 
     package init() {}
 
+    package init(throttleTimeMs: Int32 = 0, errorCode: Int16 = 0, errorMessage: String? = nil, memberId: String? = nil, memberEpoch: Int32 = 0, heartbeatIntervalMs: Int32 = 0, assignment: Assignment? = nil) {
+        self.throttleTimeMs = throttleTimeMs
+        self.errorCode = errorCode
+        self.errorMessage = errorMessage
+        self.memberId = memberId
+        self.memberEpoch = memberEpoch
+        self.heartbeatIntervalMs = heartbeatIntervalMs
+        self.assignment = assignment
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         throttleTimeMs = reader.int32()
         errorCode = reader.int16()
@@ -46,6 +56,10 @@ package struct ConsumerGroupHeartbeatResponse: ResponseMessage {
 
         package init() {}
 
+        package init(topicPartitions: [TopicPartitions] = []) {
+            self.topicPartitions = topicPartitions
+        }
+
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             topicPartitions = reader.structs(true, version)
             reader.skipTags(true)
@@ -62,6 +76,11 @@ package struct ConsumerGroupHeartbeatResponse: ResponseMessage {
             package var partitions: [Int32] = []
 
             package init() {}
+
+            package init(topicId: Uuid = .zero, partitions: [Int32] = []) {
+                self.topicId = topicId
+                self.partitions = partitions
+            }
 
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 topicId = reader.uuid()

@@ -25,6 +25,22 @@ package struct ControlFaultsRequest: RequestMessage {
 
     package init() {}
 
+    package init(action: Int8 = 0, id: Int32 = -1, api: String = "", kind: String = "", delayMs: Int64 = 0, error: String = "", isApplied: Bool = false, topic: String? = nil, group: String? = nil, clientId: String? = nil, skip: Int32 = 0, every: Int32 = 1, times: Int32 = 1) {
+        self.action = action
+        self.id = id
+        self.api = api
+        self.kind = kind
+        self.delayMs = delayMs
+        self.error = error
+        self.isApplied = isApplied
+        self.topic = topic
+        self.group = group
+        self.clientId = clientId
+        self.skip = skip
+        self.every = every
+        self.times = times
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         action = reader.int8()
         id = reader.int32()

@@ -15,6 +15,13 @@ package struct ControlFaultsResponse: ResponseMessage {
 
     package init() {}
 
+    package init(errorCode: Int16 = 0, errorMessage: String? = nil, lastId: Int32 = 0, faults: [Faults] = []) {
+        self.errorCode = errorCode
+        self.errorMessage = errorMessage
+        self.lastId = lastId
+        self.faults = faults
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         errorCode = reader.int16()
         errorMessage = reader.optionalString(true, nullable: true)
@@ -43,6 +50,17 @@ package struct ControlFaultsResponse: ResponseMessage {
         package var held: Int32 = 0
 
         package init() {}
+
+        package init(id: Int32 = 0, api: String = "", kind: String = "", topic: String? = nil, group: String? = nil, clientId: String? = nil, hits: Int64 = 0, held: Int32 = 0) {
+            self.id = id
+            self.api = api
+            self.kind = kind
+            self.topic = topic
+            self.group = group
+            self.clientId = clientId
+            self.hits = hits
+            self.held = held
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             id = reader.int32()

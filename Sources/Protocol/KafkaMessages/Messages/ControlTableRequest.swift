@@ -20,6 +20,17 @@ package struct ControlTableRequest: RequestMessage {
 
     package init() {}
 
+    package init(topic: String = "", topicId: Uuid = .zero, action: Int8 = 0, partitionCount: Int32 = 0, validateOnly: Bool = false, reports: [Reports] = [], skipped: [Skipped] = [], keepsMovedKeys: Bool = false) {
+        self.topic = topic
+        self.topicId = topicId
+        self.action = action
+        self.partitionCount = partitionCount
+        self.validateOnly = validateOnly
+        self.reports = reports
+        self.skipped = skipped
+        self.keepsMovedKeys = keepsMovedKeys
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         topic = reader.string(true)
         topicId = reader.uuid()
@@ -73,6 +84,20 @@ package struct ControlTableRequest: RequestMessage {
 
         package init() {}
 
+        package init(index: Int32 = 0, leaderEpoch: Int32 = 0, committedEnd: Int64 = 0, sourceEpoch: Int32 = 0, sourceEnd: Int64 = 0, round: Int64 = 0, isQuiet: Bool = false, isReady: Bool = false, isSettled: Bool = false, isStopped: Bool = false, problem: String? = nil) {
+            self.index = index
+            self.leaderEpoch = leaderEpoch
+            self.committedEnd = committedEnd
+            self.sourceEpoch = sourceEpoch
+            self.sourceEnd = sourceEnd
+            self.round = round
+            self.isQuiet = isQuiet
+            self.isReady = isReady
+            self.isSettled = isSettled
+            self.isStopped = isStopped
+            self.problem = problem
+        }
+
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             index = reader.int32()
             leaderEpoch = reader.int32()
@@ -110,6 +135,11 @@ package struct ControlTableRequest: RequestMessage {
         package var changes: String = ""
 
         package init() {}
+
+        package init(index: Int32 = 0, changes: String = "") {
+            self.index = index
+            self.changes = changes
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             index = reader.int32()

@@ -20,6 +20,18 @@ package struct ControlTableResponse: ResponseMessage {
 
     package init() {}
 
+    package init(errorCode: Int16 = 0, errorMessage: String? = nil, partitionCount: Int32 = 0, targetCount: Int32 = 0, isRescaled: Bool = false, phase: String = "", isPutOff: Bool = false, partitions: [Partitions] = [], skippedCount: Int64 = 0) {
+        self.errorCode = errorCode
+        self.errorMessage = errorMessage
+        self.partitionCount = partitionCount
+        self.targetCount = targetCount
+        self.isRescaled = isRescaled
+        self.phase = phase
+        self.isPutOff = isPutOff
+        self.partitions = partitions
+        self.skippedCount = skippedCount
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         errorCode = reader.int16()
         errorMessage = reader.optionalString(true, nullable: true)
@@ -65,6 +77,15 @@ package struct ControlTableResponse: ResponseMessage {
         package var problem: String? = nil
 
         package init() {}
+
+        package init(index: Int32 = 0, committedEnd: Int64 = -1, sourceEnd: Int64 = -1, isQuiet: Bool = false, isStopped: Bool = false, problem: String? = nil) {
+            self.index = index
+            self.committedEnd = committedEnd
+            self.sourceEnd = sourceEnd
+            self.isQuiet = isQuiet
+            self.isStopped = isStopped
+            self.problem = problem
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             index = reader.int32()

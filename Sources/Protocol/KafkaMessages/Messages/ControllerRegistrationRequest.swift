@@ -17,6 +17,14 @@ package struct ControllerRegistrationRequest: RequestMessage {
 
     package init() {}
 
+    package init(controllerId: Int32 = 0, incarnationId: Uuid = .zero, zkMigrationReady: Bool = false, listeners: [Listeners] = [], features: [Features] = []) {
+        self.controllerId = controllerId
+        self.incarnationId = incarnationId
+        self.zkMigrationReady = zkMigrationReady
+        self.listeners = listeners
+        self.features = features
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         controllerId = reader.int32()
         incarnationId = reader.uuid()
@@ -44,6 +52,13 @@ package struct ControllerRegistrationRequest: RequestMessage {
 
         package init() {}
 
+        package init(name: String = "", host: String = "", port: UInt16 = 0, securityProtocol: Int16 = 0) {
+            self.name = name
+            self.host = host
+            self.port = port
+            self.securityProtocol = securityProtocol
+        }
+
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             name = reader.string(true)
             host = reader.string(true)
@@ -68,6 +83,12 @@ package struct ControllerRegistrationRequest: RequestMessage {
         package var maxSupportedVersion: Int16 = 0
 
         package init() {}
+
+        package init(name: String = "", minSupportedVersion: Int16 = 0, maxSupportedVersion: Int16 = 0) {
+            self.name = name
+            self.minSupportedVersion = minSupportedVersion
+            self.maxSupportedVersion = maxSupportedVersion
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             name = reader.string(true)

@@ -13,6 +13,10 @@ package struct CreateAclsRequest: RequestMessage {
 
     package init() {}
 
+    package init(creations: [Creations] = []) {
+        self.creations = creations
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         let flexible = version >= 2
         creations = reader.structs(flexible, version)
@@ -38,6 +42,17 @@ package struct CreateAclsRequest: RequestMessage {
         package var isDormant: Bool = false
 
         package init() {}
+
+        package init(resourceType: Int8 = 0, resourceName: String = "", resourcePatternType: Int8 = 3, principal: String = "", host: String = "", operation: Int8 = 0, permissionType: Int8 = 0, isDormant: Bool = false) {
+            self.resourceType = resourceType
+            self.resourceName = resourceName
+            self.resourcePatternType = resourcePatternType
+            self.principal = principal
+            self.host = host
+            self.operation = operation
+            self.permissionType = permissionType
+            self.isDormant = isDormant
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             let flexible = version >= 2

@@ -13,6 +13,11 @@ package struct CreateAclsResponse: ResponseMessage {
 
     package init() {}
 
+    package init(throttleTimeMs: Int32 = 0, results: [Results] = []) {
+        self.throttleTimeMs = throttleTimeMs
+        self.results = results
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         let flexible = version >= 2
         throttleTimeMs = reader.int32()
@@ -33,6 +38,11 @@ package struct CreateAclsResponse: ResponseMessage {
         package var errorMessage: String? = ""
 
         package init() {}
+
+        package init(errorCode: Int16 = 0, errorMessage: String? = "") {
+            self.errorCode = errorCode
+            self.errorMessage = errorMessage
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             let flexible = version >= 2

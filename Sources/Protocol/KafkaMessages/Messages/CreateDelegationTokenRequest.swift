@@ -18,6 +18,13 @@ package struct CreateDelegationTokenRequest: RequestMessage {
 
     package init() {}
 
+    package init(ownerPrincipalType: String? = "", ownerPrincipalName: String? = "", renewers: [Renewers] = [], maxLifetimeMs: Int64 = 0) {
+        self.ownerPrincipalType = ownerPrincipalType
+        self.ownerPrincipalName = ownerPrincipalName
+        self.renewers = renewers
+        self.maxLifetimeMs = maxLifetimeMs
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         let flexible = version >= 2
         if version >= 3 {
@@ -46,6 +53,11 @@ package struct CreateDelegationTokenRequest: RequestMessage {
         package var principalName: String = ""
 
         package init() {}
+
+        package init(principalType: String = "", principalName: String = "") {
+            self.principalType = principalType
+            self.principalName = principalName
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             let flexible = version >= 2

@@ -15,6 +15,12 @@ package struct CreatePartitionsRequest: RequestMessage {
 
     package init() {}
 
+    package init(topics: [Topics] = [], timeoutMs: Int32 = 0, validateOnly: Bool = false) {
+        self.topics = topics
+        self.timeoutMs = timeoutMs
+        self.validateOnly = validateOnly
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         let flexible = version >= 2
         topics = reader.structs(flexible, version)
@@ -39,6 +45,12 @@ package struct CreatePartitionsRequest: RequestMessage {
 
         package init() {}
 
+        package init(name: String = "", count: Int32 = 0, assignments: [Assignments]? = []) {
+            self.name = name
+            self.count = count
+            self.assignments = assignments
+        }
+
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             let flexible = version >= 2
             name = reader.string(flexible)
@@ -60,6 +72,10 @@ package struct CreatePartitionsRequest: RequestMessage {
             package var brokerIds: [Int32] = []
 
             package init() {}
+
+            package init(brokerIds: [Int32] = []) {
+                self.brokerIds = brokerIds
+            }
 
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 let flexible = version >= 2

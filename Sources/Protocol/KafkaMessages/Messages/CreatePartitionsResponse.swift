@@ -13,6 +13,11 @@ package struct CreatePartitionsResponse: ResponseMessage {
 
     package init() {}
 
+    package init(throttleTimeMs: Int32 = 0, results: [Results] = []) {
+        self.throttleTimeMs = throttleTimeMs
+        self.results = results
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         let flexible = version >= 2
         throttleTimeMs = reader.int32()
@@ -34,6 +39,12 @@ package struct CreatePartitionsResponse: ResponseMessage {
         package var errorMessage: String? = nil
 
         package init() {}
+
+        package init(name: String = "", errorCode: Int16 = 0, errorMessage: String? = nil) {
+            self.name = name
+            self.errorCode = errorCode
+            self.errorMessage = errorMessage
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             let flexible = version >= 2

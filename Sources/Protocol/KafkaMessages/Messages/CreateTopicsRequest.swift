@@ -15,6 +15,12 @@ package struct CreateTopicsRequest: RequestMessage {
 
     package init() {}
 
+    package init(topics: [Topics] = [], timeoutMs: Int32 = 60000, validateOnly: Bool = false) {
+        self.topics = topics
+        self.timeoutMs = timeoutMs
+        self.validateOnly = validateOnly
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         let flexible = version >= 5
         topics = reader.structs(flexible, version)
@@ -40,6 +46,14 @@ package struct CreateTopicsRequest: RequestMessage {
         package var configs: [Configs] = []
 
         package init() {}
+
+        package init(name: String = "", numPartitions: Int32 = 0, replicationFactor: Int16 = 0, assignments: [Assignments] = [], configs: [Configs] = []) {
+            self.name = name
+            self.numPartitions = numPartitions
+            self.replicationFactor = replicationFactor
+            self.assignments = assignments
+            self.configs = configs
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             let flexible = version >= 5
@@ -68,6 +82,11 @@ package struct CreateTopicsRequest: RequestMessage {
 
             package init() {}
 
+            package init(partitionIndex: Int32 = 0, brokerIds: [Int32] = []) {
+                self.partitionIndex = partitionIndex
+                self.brokerIds = brokerIds
+            }
+
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 let flexible = version >= 5
                 partitionIndex = reader.int32()
@@ -89,6 +108,11 @@ package struct CreateTopicsRequest: RequestMessage {
             package var value: String? = ""
 
             package init() {}
+
+            package init(name: String = "", value: String? = "") {
+                self.name = name
+                self.value = value
+            }
 
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 let flexible = version >= 5

@@ -13,6 +13,11 @@ package struct CreateTopicsResponse: ResponseMessage {
 
     package init() {}
 
+    package init(throttleTimeMs: Int32 = 0, topics: [Topics] = []) {
+        self.throttleTimeMs = throttleTimeMs
+        self.topics = topics
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         let flexible = version >= 5
         throttleTimeMs = reader.int32()
@@ -44,6 +49,17 @@ package struct CreateTopicsResponse: ResponseMessage {
         package var configs: [Configs]? = []
 
         package init() {}
+
+        package init(name: String = "", topicId: Uuid = .zero, errorCode: Int16 = 0, errorMessage: String? = "", topicConfigErrorCode: Int16 = 0, numPartitions: Int32 = -1, replicationFactor: Int16 = -1, configs: [Configs]? = []) {
+            self.name = name
+            self.topicId = topicId
+            self.errorCode = errorCode
+            self.errorMessage = errorMessage
+            self.topicConfigErrorCode = topicConfigErrorCode
+            self.numPartitions = numPartitions
+            self.replicationFactor = replicationFactor
+            self.configs = configs
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             let flexible = version >= 5
@@ -101,6 +117,14 @@ package struct CreateTopicsResponse: ResponseMessage {
             package var isSensitive: Bool = false
 
             package init() {}
+
+            package init(name: String = "", value: String? = "", readOnly: Bool = false, configSource: Int8 = -1, isSensitive: Bool = false) {
+                self.name = name
+                self.value = value
+                self.readOnly = readOnly
+                self.configSource = configSource
+                self.isSensitive = isSensitive
+            }
 
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 name = reader.string(true)

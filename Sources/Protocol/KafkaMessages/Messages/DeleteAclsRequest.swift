@@ -13,6 +13,10 @@ package struct DeleteAclsRequest: RequestMessage {
 
     package init() {}
 
+    package init(filters: [Filters] = []) {
+        self.filters = filters
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         let flexible = version >= 2
         filters = reader.structs(flexible, version)
@@ -36,6 +40,16 @@ package struct DeleteAclsRequest: RequestMessage {
         package var permissionType: Int8 = 0
 
         package init() {}
+
+        package init(resourceTypeFilter: Int8 = 0, resourceNameFilter: String? = "", patternTypeFilter: Int8 = 3, principalFilter: String? = "", hostFilter: String? = "", operation: Int8 = 0, permissionType: Int8 = 0) {
+            self.resourceTypeFilter = resourceTypeFilter
+            self.resourceNameFilter = resourceNameFilter
+            self.patternTypeFilter = patternTypeFilter
+            self.principalFilter = principalFilter
+            self.hostFilter = hostFilter
+            self.operation = operation
+            self.permissionType = permissionType
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             let flexible = version >= 2

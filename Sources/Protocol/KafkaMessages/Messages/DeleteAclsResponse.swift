@@ -13,6 +13,11 @@ package struct DeleteAclsResponse: ResponseMessage {
 
     package init() {}
 
+    package init(throttleTimeMs: Int32 = 0, filterResults: [FilterResults] = []) {
+        self.throttleTimeMs = throttleTimeMs
+        self.filterResults = filterResults
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         let flexible = version >= 2
         throttleTimeMs = reader.int32()
@@ -34,6 +39,12 @@ package struct DeleteAclsResponse: ResponseMessage {
         package var matchingAcls: [MatchingAcls] = []
 
         package init() {}
+
+        package init(errorCode: Int16 = 0, errorMessage: String? = "", matchingAcls: [MatchingAcls] = []) {
+            self.errorCode = errorCode
+            self.errorMessage = errorMessage
+            self.matchingAcls = matchingAcls
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             let flexible = version >= 2
@@ -64,6 +75,18 @@ package struct DeleteAclsResponse: ResponseMessage {
             package var permissionType: Int8 = 0
 
             package init() {}
+
+            package init(errorCode: Int16 = 0, errorMessage: String? = "", resourceType: Int8 = 0, resourceName: String = "", patternType: Int8 = 3, principal: String = "", host: String = "", operation: Int8 = 0, permissionType: Int8 = 0) {
+                self.errorCode = errorCode
+                self.errorMessage = errorMessage
+                self.resourceType = resourceType
+                self.resourceName = resourceName
+                self.patternType = patternType
+                self.principal = principal
+                self.host = host
+                self.operation = operation
+                self.permissionType = permissionType
+            }
 
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 let flexible = version >= 2

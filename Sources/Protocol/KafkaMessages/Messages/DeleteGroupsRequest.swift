@@ -13,6 +13,10 @@ package struct DeleteGroupsRequest: RequestMessage {
 
     package init() {}
 
+    package init(groupsNames: [String] = []) {
+        self.groupsNames = groupsNames
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         let flexible = version >= 2
         groupsNames = reader.strings(flexible)

@@ -13,6 +13,11 @@ package struct DeleteGroupsResponse: ResponseMessage {
 
     package init() {}
 
+    package init(throttleTimeMs: Int32 = 0, results: [Results] = []) {
+        self.throttleTimeMs = throttleTimeMs
+        self.results = results
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         let flexible = version >= 2
         throttleTimeMs = reader.int32()
@@ -35,6 +40,12 @@ package struct DeleteGroupsResponse: ResponseMessage {
         package var errorMessage: String? = nil
 
         package init() {}
+
+        package init(groupId: String = "", errorCode: Int16 = 0, errorMessage: String? = nil) {
+            self.groupId = groupId
+            self.errorCode = errorCode
+            self.errorMessage = errorMessage
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             let flexible = version >= 2

@@ -14,6 +14,11 @@ package struct DeleteRecordsRequest: RequestMessage {
 
     package init() {}
 
+    package init(topics: [Topics] = [], timeoutMs: Int32 = 0) {
+        self.topics = topics
+        self.timeoutMs = timeoutMs
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         let flexible = version >= 2
         topics = reader.structs(flexible, version)
@@ -35,6 +40,11 @@ package struct DeleteRecordsRequest: RequestMessage {
 
         package init() {}
 
+        package init(name: String = "", partitions: [Partitions] = []) {
+            self.name = name
+            self.partitions = partitions
+        }
+
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             let flexible = version >= 2
             name = reader.string(flexible)
@@ -55,6 +65,11 @@ package struct DeleteRecordsRequest: RequestMessage {
             package var offset: Int64 = 0
 
             package init() {}
+
+            package init(partitionIndex: Int32 = 0, offset: Int64 = 0) {
+                self.partitionIndex = partitionIndex
+                self.offset = offset
+            }
 
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 let flexible = version >= 2

@@ -13,6 +13,11 @@ package struct DeleteRecordsResponse: ResponseMessage {
 
     package init() {}
 
+    package init(throttleTimeMs: Int32 = 0, topics: [Topics] = []) {
+        self.throttleTimeMs = throttleTimeMs
+        self.topics = topics
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         let flexible = version >= 2
         throttleTimeMs = reader.int32()
@@ -33,6 +38,11 @@ package struct DeleteRecordsResponse: ResponseMessage {
         package var partitions: [Partitions] = []
 
         package init() {}
+
+        package init(name: String = "", partitions: [Partitions] = []) {
+            self.name = name
+            self.partitions = partitions
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             let flexible = version >= 2
@@ -55,6 +65,12 @@ package struct DeleteRecordsResponse: ResponseMessage {
             package var errorCode: Int16 = 0
 
             package init() {}
+
+            package init(partitionIndex: Int32 = 0, lowWatermark: Int64 = 0, errorCode: Int16 = 0) {
+                self.partitionIndex = partitionIndex
+                self.lowWatermark = lowWatermark
+                self.errorCode = errorCode
+            }
 
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 let flexible = version >= 2

@@ -14,6 +14,11 @@ package struct DeleteShareGroupOffsetsRequest: RequestMessage {
 
     package init() {}
 
+    package init(groupId: String = "", topics: [Topics] = []) {
+        self.groupId = groupId
+        self.topics = topics
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         groupId = reader.string(true)
         topics = reader.structs(true, version)
@@ -31,6 +36,10 @@ package struct DeleteShareGroupOffsetsRequest: RequestMessage {
         package var topicName: String = ""
 
         package init() {}
+
+        package init(topicName: String = "") {
+            self.topicName = topicName
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             topicName = reader.string(true)

@@ -15,6 +15,13 @@ package struct DeleteShareGroupOffsetsResponse: ResponseMessage {
 
     package init() {}
 
+    package init(throttleTimeMs: Int32 = 0, errorCode: Int16 = 0, errorMessage: String? = nil, responses: [Responses] = []) {
+        self.throttleTimeMs = throttleTimeMs
+        self.errorCode = errorCode
+        self.errorMessage = errorMessage
+        self.responses = responses
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         throttleTimeMs = reader.int32()
         errorCode = reader.int16()
@@ -39,6 +46,13 @@ package struct DeleteShareGroupOffsetsResponse: ResponseMessage {
         package var errorMessage: String? = nil
 
         package init() {}
+
+        package init(topicName: String = "", topicId: Uuid = .zero, errorCode: Int16 = 0, errorMessage: String? = nil) {
+            self.topicName = topicName
+            self.topicId = topicId
+            self.errorCode = errorCode
+            self.errorMessage = errorMessage
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             topicName = reader.string(true)

@@ -14,6 +14,11 @@ package struct DeleteShareGroupStateRequest: RequestMessage {
 
     package init() {}
 
+    package init(groupId: String = "", topics: [Topics] = []) {
+        self.groupId = groupId
+        self.topics = topics
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         groupId = reader.string(true)
         topics = reader.structs(true, version)
@@ -33,6 +38,11 @@ package struct DeleteShareGroupStateRequest: RequestMessage {
 
         package init() {}
 
+        package init(topicId: Uuid = .zero, partitions: [Partitions] = []) {
+            self.topicId = topicId
+            self.partitions = partitions
+        }
+
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             topicId = reader.uuid()
             partitions = reader.structs(true, version)
@@ -51,6 +61,11 @@ package struct DeleteShareGroupStateRequest: RequestMessage {
             package var coordinatorEpoch: Int32 = -1
 
             package init() {}
+
+            package init(partition: Int32 = 0, coordinatorEpoch: Int32 = -1) {
+                self.partition = partition
+                self.coordinatorEpoch = coordinatorEpoch
+            }
 
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 partition = reader.int32()

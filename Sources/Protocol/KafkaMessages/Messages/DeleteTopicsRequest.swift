@@ -17,6 +17,12 @@ package struct DeleteTopicsRequest: RequestMessage {
 
     package init() {}
 
+    package init(topics: [Topics] = [], topicNames: [String] = [], timeoutMs: Int32 = 0) {
+        self.topics = topics
+        self.topicNames = topicNames
+        self.timeoutMs = timeoutMs
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         let flexible = version >= 4
         if version >= 6 {
@@ -47,6 +53,11 @@ package struct DeleteTopicsRequest: RequestMessage {
         package var topicId: Uuid = .zero
 
         package init() {}
+
+        package init(name: String? = nil, topicId: Uuid = .zero) {
+            self.name = name
+            self.topicId = topicId
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             name = reader.optionalString(true, nullable: true)

@@ -13,6 +13,11 @@ package struct DeleteTopicsResponse: ResponseMessage {
 
     package init() {}
 
+    package init(throttleTimeMs: Int32 = 0, responses: [Responses] = []) {
+        self.throttleTimeMs = throttleTimeMs
+        self.responses = responses
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         let flexible = version >= 4
         throttleTimeMs = reader.int32()
@@ -37,6 +42,13 @@ package struct DeleteTopicsResponse: ResponseMessage {
         package var errorMessage: String? = nil
 
         package init() {}
+
+        package init(name: String? = "", topicId: Uuid = .zero, errorCode: Int16 = 0, errorMessage: String? = nil) {
+            self.name = name
+            self.topicId = topicId
+            self.errorCode = errorCode
+            self.errorMessage = errorMessage
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             let flexible = version >= 4

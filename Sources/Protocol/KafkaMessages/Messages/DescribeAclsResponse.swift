@@ -15,6 +15,13 @@ package struct DescribeAclsResponse: ResponseMessage {
 
     package init() {}
 
+    package init(throttleTimeMs: Int32 = 0, errorCode: Int16 = 0, errorMessage: String? = "", resources: [Resources] = []) {
+        self.throttleTimeMs = throttleTimeMs
+        self.errorCode = errorCode
+        self.errorMessage = errorMessage
+        self.resources = resources
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         let flexible = version >= 2
         throttleTimeMs = reader.int32()
@@ -41,6 +48,13 @@ package struct DescribeAclsResponse: ResponseMessage {
         package var acls: [Acls] = []
 
         package init() {}
+
+        package init(resourceType: Int8 = 0, resourceName: String = "", patternType: Int8 = 3, acls: [Acls] = []) {
+            self.resourceType = resourceType
+            self.resourceName = resourceName
+            self.patternType = patternType
+            self.acls = acls
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             let flexible = version >= 2
@@ -70,6 +84,14 @@ package struct DescribeAclsResponse: ResponseMessage {
             package var isDormant: Bool = false
 
             package init() {}
+
+            package init(principal: String = "", host: String = "", operation: Int8 = 0, permissionType: Int8 = 0, isDormant: Bool = false) {
+                self.principal = principal
+                self.host = host
+                self.operation = operation
+                self.permissionType = permissionType
+                self.isDormant = isDormant
+            }
 
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 let flexible = version >= 2

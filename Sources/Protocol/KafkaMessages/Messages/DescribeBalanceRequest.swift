@@ -13,6 +13,10 @@ package struct DescribeBalanceRequest: RequestMessage {
 
     package init() {}
 
+    package init(includePlan: Bool = false) {
+        self.includePlan = includePlan
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         includePlan = reader.bool()
         reader.skipTags(true)

@@ -16,6 +16,14 @@ package struct DescribeBalanceResponse: ResponseMessage {
 
     package init() {}
 
+    package init(errorCode: Int16 = 0, state: String = "", detail: String = "", hasPlan: Bool = false, steps: [Steps] = []) {
+        self.errorCode = errorCode
+        self.state = state
+        self.detail = detail
+        self.hasPlan = hasPlan
+        self.steps = steps
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         errorCode = reader.int16()
         state = reader.string(true)
@@ -43,6 +51,14 @@ package struct DescribeBalanceResponse: ResponseMessage {
         package var sizeBytes: Int64 = 0
 
         package init() {}
+
+        package init(topicId: Uuid = .zero, partition: Int32 = 0, replicas: [Int32] = [], newReplicas: [Int32] = [], sizeBytes: Int64 = 0) {
+            self.topicId = topicId
+            self.partition = partition
+            self.replicas = replicas
+            self.newReplicas = newReplicas
+            self.sizeBytes = sizeBytes
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             topicId = reader.uuid()

@@ -14,6 +14,11 @@ package struct DescribeClientQuotasRequest: RequestMessage {
 
     package init() {}
 
+    package init(components: [Components] = [], strict: Bool = false) {
+        self.components = components
+        self.strict = strict
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         let flexible = version >= 1
         components = reader.structs(flexible, version)
@@ -35,6 +40,12 @@ package struct DescribeClientQuotasRequest: RequestMessage {
         package var match: String? = ""
 
         package init() {}
+
+        package init(entityType: String = "", matchType: Int8 = 0, match: String? = "") {
+            self.entityType = entityType
+            self.matchType = matchType
+            self.match = match
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             let flexible = version >= 1

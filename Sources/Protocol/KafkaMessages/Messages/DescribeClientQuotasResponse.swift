@@ -15,6 +15,13 @@ package struct DescribeClientQuotasResponse: ResponseMessage {
 
     package init() {}
 
+    package init(throttleTimeMs: Int32 = 0, errorCode: Int16 = 0, errorMessage: String? = "", entries: [Entries]? = []) {
+        self.throttleTimeMs = throttleTimeMs
+        self.errorCode = errorCode
+        self.errorMessage = errorMessage
+        self.entries = entries
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         let flexible = version >= 1
         throttleTimeMs = reader.int32()
@@ -40,6 +47,11 @@ package struct DescribeClientQuotasResponse: ResponseMessage {
 
         package init() {}
 
+        package init(entity: [Entity] = [], values: [Values] = []) {
+            self.entity = entity
+            self.values = values
+        }
+
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             let flexible = version >= 1
             entity = reader.structs(flexible, version)
@@ -60,6 +72,11 @@ package struct DescribeClientQuotasResponse: ResponseMessage {
             package var entityName: String? = ""
 
             package init() {}
+
+            package init(entityType: String = "", entityName: String? = "") {
+                self.entityType = entityType
+                self.entityName = entityName
+            }
 
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 let flexible = version >= 1
@@ -82,6 +99,11 @@ package struct DescribeClientQuotasResponse: ResponseMessage {
             package var value: Double = 0
 
             package init() {}
+
+            package init(key: String = "", value: Double = 0) {
+                self.key = key
+                self.value = value
+            }
 
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 let flexible = version >= 1

@@ -16,6 +16,13 @@ package struct DescribeClientsRequest: RequestMessage {
 
     package init() {}
 
+    package init(sampleMs: Int32 = 0, topic: String? = nil, partition: Int32 = -1, group: String? = nil) {
+        self.sampleMs = sampleMs
+        self.topic = topic
+        self.partition = partition
+        self.group = group
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         sampleMs = reader.int32()
         topic = reader.optionalString(true, nullable: true)

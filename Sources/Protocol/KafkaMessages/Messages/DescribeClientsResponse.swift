@@ -15,6 +15,13 @@ package struct DescribeClientsResponse: ResponseMessage {
 
     package init() {}
 
+    package init(errorCode: Int16 = 0, errorMessage: String? = nil, connections: [Connections] = [], partitions: [Partitions] = []) {
+        self.errorCode = errorCode
+        self.errorMessage = errorMessage
+        self.connections = connections
+        self.partitions = partitions
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         errorCode = reader.int16()
         errorMessage = reader.optionalString(true, nullable: true)
@@ -55,6 +62,29 @@ package struct DescribeClientsResponse: ResponseMessage {
         package var recordsIn: Int64 = 0
 
         package init() {}
+
+        package init(user: String = "", clientId: String = "", software: String = "", softwareVersion: String = "", host: String = "", port: Int32 = 0, listener: String = "", relay: Int32 = -1, group: String = "", closedCount: Int32 = 0, ageMs: Int64 = 0, produceVersion: Int16 = -1, fetchVersion: Int16 = -1, unsupported: String = "", throttledMs: Int64 = 0, isThrottled: Bool = false, requests: Int64 = 0, bytesIn: Int64 = 0, bytesOut: Int64 = 0, recordsIn: Int64 = 0) {
+            self.user = user
+            self.clientId = clientId
+            self.software = software
+            self.softwareVersion = softwareVersion
+            self.host = host
+            self.port = port
+            self.listener = listener
+            self.relay = relay
+            self.group = group
+            self.closedCount = closedCount
+            self.ageMs = ageMs
+            self.produceVersion = produceVersion
+            self.fetchVersion = fetchVersion
+            self.unsupported = unsupported
+            self.throttledMs = throttledMs
+            self.isThrottled = isThrottled
+            self.requests = requests
+            self.bytesIn = bytesIn
+            self.bytesOut = bytesOut
+            self.recordsIn = recordsIn
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             user = reader.string(true)
@@ -114,6 +144,14 @@ package struct DescribeClientsResponse: ResponseMessage {
         package var recordsIn: Int64 = 0
 
         package init() {}
+
+        package init(topic: String = "", partition: Int32 = 0, bytesIn: Int64 = 0, bytesOut: Int64 = 0, recordsIn: Int64 = 0) {
+            self.topic = topic
+            self.partition = partition
+            self.bytesIn = bytesIn
+            self.bytesOut = bytesOut
+            self.recordsIn = recordsIn
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             topic = reader.string(true)

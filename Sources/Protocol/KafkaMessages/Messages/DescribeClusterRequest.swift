@@ -18,6 +18,13 @@ package struct DescribeClusterRequest: RequestMessage {
 
     package init() {}
 
+    package init(includeClusterAuthorizedOperations: Bool = false, endpointType: Int8 = 1, includeFencedBrokers: Bool = false, includeRegistry: Bool = false) {
+        self.includeClusterAuthorizedOperations = includeClusterAuthorizedOperations
+        self.endpointType = endpointType
+        self.includeFencedBrokers = includeFencedBrokers
+        self.includeRegistry = includeRegistry
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         includeClusterAuthorizedOperations = reader.bool()
         if version >= 1 {

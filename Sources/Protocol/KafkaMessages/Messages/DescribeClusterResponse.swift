@@ -21,6 +21,18 @@ package struct DescribeClusterResponse: ResponseMessage {
 
     package init() {}
 
+    package init(throttleTimeMs: Int32 = 0, errorCode: Int16 = 0, errorMessage: String? = nil, endpointType: Int8 = 1, clusterId: String = "", controllerId: Int32 = -1, brokers: [Brokers] = [], clusterAuthorizedOperations: Int32 = -2147483648, registryUrls: [String] = []) {
+        self.throttleTimeMs = throttleTimeMs
+        self.errorCode = errorCode
+        self.errorMessage = errorMessage
+        self.endpointType = endpointType
+        self.clusterId = clusterId
+        self.controllerId = controllerId
+        self.brokers = brokers
+        self.clusterAuthorizedOperations = clusterAuthorizedOperations
+        self.registryUrls = registryUrls
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         throttleTimeMs = reader.int32()
         errorCode = reader.int16()
@@ -70,6 +82,14 @@ package struct DescribeClusterResponse: ResponseMessage {
         package var isFenced: Bool = false
 
         package init() {}
+
+        package init(brokerId: Int32 = 0, host: String = "", port: Int32 = 0, rack: String? = nil, isFenced: Bool = false) {
+            self.brokerId = brokerId
+            self.host = host
+            self.port = port
+            self.rack = rack
+            self.isFenced = isFenced
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             brokerId = reader.int32()

@@ -16,6 +16,12 @@ package struct DescribeConfigsRequest: RequestMessage {
 
     package init() {}
 
+    package init(resources: [Resources] = [], includeSynonyms: Bool = false, includeDocumentation: Bool = false) {
+        self.resources = resources
+        self.includeSynonyms = includeSynonyms
+        self.includeDocumentation = includeDocumentation
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         let flexible = version >= 4
         resources = reader.structs(flexible, version)
@@ -43,6 +49,12 @@ package struct DescribeConfigsRequest: RequestMessage {
         package var configurationKeys: [String]? = []
 
         package init() {}
+
+        package init(resourceType: Int8 = 0, resourceName: String = "", configurationKeys: [String]? = []) {
+            self.resourceType = resourceType
+            self.resourceName = resourceName
+            self.configurationKeys = configurationKeys
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             let flexible = version >= 4

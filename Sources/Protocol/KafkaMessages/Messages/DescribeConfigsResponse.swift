@@ -13,6 +13,11 @@ package struct DescribeConfigsResponse: ResponseMessage {
 
     package init() {}
 
+    package init(throttleTimeMs: Int32 = 0, results: [Results] = []) {
+        self.throttleTimeMs = throttleTimeMs
+        self.results = results
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         let flexible = version >= 4
         throttleTimeMs = reader.int32()
@@ -36,6 +41,14 @@ package struct DescribeConfigsResponse: ResponseMessage {
         package var configs: [Configs] = []
 
         package init() {}
+
+        package init(errorCode: Int16 = 0, errorMessage: String? = "", resourceType: Int8 = 0, resourceName: String = "", configs: [Configs] = []) {
+            self.errorCode = errorCode
+            self.errorMessage = errorMessage
+            self.resourceType = resourceType
+            self.resourceName = resourceName
+            self.configs = configs
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             let flexible = version >= 4
@@ -71,6 +84,17 @@ package struct DescribeConfigsResponse: ResponseMessage {
             package var documentation: String? = ""
 
             package init() {}
+
+            package init(name: String = "", value: String? = "", readOnly: Bool = false, configSource: Int8 = -1, isSensitive: Bool = false, synonyms: [Synonyms] = [], configType: Int8 = 0, documentation: String? = "") {
+                self.name = name
+                self.value = value
+                self.readOnly = readOnly
+                self.configSource = configSource
+                self.isSensitive = isSensitive
+                self.synonyms = synonyms
+                self.configType = configType
+                self.documentation = documentation
+            }
 
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 let flexible = version >= 4
@@ -109,6 +133,12 @@ package struct DescribeConfigsResponse: ResponseMessage {
                 package var source: Int8 = 0
 
                 package init() {}
+
+                package init(name: String = "", value: String? = "", source: Int8 = 0) {
+                    self.name = name
+                    self.value = value
+                    self.source = source
+                }
 
                 @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                     let flexible = version >= 4

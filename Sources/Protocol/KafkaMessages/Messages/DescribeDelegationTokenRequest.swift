@@ -13,6 +13,10 @@ package struct DescribeDelegationTokenRequest: RequestMessage {
 
     package init() {}
 
+    package init(owners: [Owners]? = []) {
+        self.owners = owners
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         let flexible = version >= 2
         owners = reader.optionalStructs(flexible, nullable: true, version)
@@ -31,6 +35,11 @@ package struct DescribeDelegationTokenRequest: RequestMessage {
         package var principalName: String = ""
 
         package init() {}
+
+        package init(principalType: String = "", principalName: String = "") {
+            self.principalType = principalType
+            self.principalName = principalName
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             let flexible = version >= 2

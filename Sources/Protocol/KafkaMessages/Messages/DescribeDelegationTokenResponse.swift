@@ -14,6 +14,12 @@ package struct DescribeDelegationTokenResponse: ResponseMessage {
 
     package init() {}
 
+    package init(errorCode: Int16 = 0, tokens: [Tokens] = [], throttleTimeMs: Int32 = 0) {
+        self.errorCode = errorCode
+        self.tokens = tokens
+        self.throttleTimeMs = throttleTimeMs
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         let flexible = version >= 2
         errorCode = reader.int16()
@@ -46,6 +52,19 @@ package struct DescribeDelegationTokenResponse: ResponseMessage {
         package var renewers: [Renewers] = []
 
         package init() {}
+
+        package init(principalType: String = "", principalName: String = "", tokenRequesterPrincipalType: String = "", tokenRequesterPrincipalName: String = "", issueTimestamp: Int64 = 0, expiryTimestamp: Int64 = 0, maxTimestamp: Int64 = 0, tokenId: String = "", hmac: [UInt8] = [], renewers: [Renewers] = []) {
+            self.principalType = principalType
+            self.principalName = principalName
+            self.tokenRequesterPrincipalType = tokenRequesterPrincipalType
+            self.tokenRequesterPrincipalName = tokenRequesterPrincipalName
+            self.issueTimestamp = issueTimestamp
+            self.expiryTimestamp = expiryTimestamp
+            self.maxTimestamp = maxTimestamp
+            self.tokenId = tokenId
+            self.hmac = hmac
+            self.renewers = renewers
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             let flexible = version >= 2
@@ -87,6 +106,11 @@ package struct DescribeDelegationTokenResponse: ResponseMessage {
             package var principalName: String = ""
 
             package init() {}
+
+            package init(principalType: String = "", principalName: String = "") {
+                self.principalType = principalType
+                self.principalName = principalName
+            }
 
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 let flexible = version >= 2

@@ -15,6 +15,13 @@ package struct DescribeDiagnosticsResponse: ResponseMessage {
 
     package init() {}
 
+    package init(errorCode: Int16 = 0, log: [UInt8] = [], metrics: [UInt8] = [], metricsProblem: String = "") {
+        self.errorCode = errorCode
+        self.log = log
+        self.metrics = metrics
+        self.metricsProblem = metricsProblem
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         errorCode = reader.int16()
         log = reader.bytes(true)

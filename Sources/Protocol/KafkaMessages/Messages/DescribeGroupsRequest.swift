@@ -17,6 +17,12 @@ package struct DescribeGroupsRequest: RequestMessage {
 
     package init() {}
 
+    package init(groups: [String] = [], includeAuthorizedOperations: Bool = false, includeRebalances: Bool = false) {
+        self.groups = groups
+        self.includeAuthorizedOperations = includeAuthorizedOperations
+        self.includeRebalances = includeRebalances
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         let flexible = version >= 5
         groups = reader.strings(flexible)

@@ -14,6 +14,11 @@ package struct DescribeGroupsResponse: ResponseMessage {
 
     package init() {}
 
+    package init(throttleTimeMs: Int32 = 0, groups: [Groups] = []) {
+        self.throttleTimeMs = throttleTimeMs
+        self.groups = groups
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         let flexible = version >= 5
         if version >= 1 {
@@ -48,6 +53,18 @@ package struct DescribeGroupsResponse: ResponseMessage {
         package var rebalances: [Rebalances]? = nil
 
         package init() {}
+
+        package init(errorCode: Int16 = 0, errorMessage: String? = nil, groupId: String = "", groupState: String = "", protocolType: String = "", protocolData: String = "", members: [Members] = [], authorizedOperations: Int32 = -2147483648, rebalances: [Rebalances]? = nil) {
+            self.errorCode = errorCode
+            self.errorMessage = errorMessage
+            self.groupId = groupId
+            self.groupState = groupState
+            self.protocolType = protocolType
+            self.protocolData = protocolData
+            self.members = members
+            self.authorizedOperations = authorizedOperations
+            self.rebalances = rebalances
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             let flexible = version >= 5
@@ -110,6 +127,15 @@ package struct DescribeGroupsResponse: ResponseMessage {
 
             package init() {}
 
+            package init(memberId: String = "", groupInstanceId: String? = nil, clientId: String = "", clientHost: String = "", memberMetadata: [UInt8] = [], memberAssignment: [UInt8] = []) {
+                self.memberId = memberId
+                self.groupInstanceId = groupInstanceId
+                self.clientId = clientId
+                self.clientHost = clientHost
+                self.memberMetadata = memberMetadata
+                self.memberAssignment = memberAssignment
+            }
+
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 let flexible = version >= 5
                 memberId = reader.string(flexible)
@@ -149,6 +175,17 @@ package struct DescribeGroupsResponse: ResponseMessage {
             package var reason: String? = nil
 
             package init() {}
+
+            package init(timeMs: Int64 = 0, cause: String = "", explanation: String = "", memberId: String? = nil, instanceId: String? = nil, clientId: String? = nil, clientHost: String? = nil, reason: String? = nil) {
+                self.timeMs = timeMs
+                self.cause = cause
+                self.explanation = explanation
+                self.memberId = memberId
+                self.instanceId = instanceId
+                self.clientId = clientId
+                self.clientHost = clientHost
+                self.reason = reason
+            }
 
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 timeMs = reader.int64()

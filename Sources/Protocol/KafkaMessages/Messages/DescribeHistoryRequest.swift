@@ -13,6 +13,10 @@ package struct DescribeHistoryRequest: RequestMessage {
 
     package init() {}
 
+    package init(sinceMs: Int64 = 0) {
+        self.sinceMs = sinceMs
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         sinceMs = reader.int64()
         reader.skipTags(true)

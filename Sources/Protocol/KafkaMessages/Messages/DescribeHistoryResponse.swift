@@ -14,6 +14,12 @@ package struct DescribeHistoryResponse: ResponseMessage {
 
     package init() {}
 
+    package init(errorCode: Int16 = 0, isKept: Bool = false, samples: [Samples] = []) {
+        self.errorCode = errorCode
+        self.isKept = isKept
+        self.samples = samples
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         errorCode = reader.int16()
         isKept = reader.bool()
@@ -42,6 +48,19 @@ package struct DescribeHistoryResponse: ResponseMessage {
         package var logBytes: Int64 = 0
 
         package init() {}
+
+        package init(timeMs: Int64 = 0, bytesIn: Double = 0, bytesOut: Double = 0, recordsIn: Double = 0, requests: Double = 0, produceMedianMicros: Int64 = -1, produceTailMicros: Int64 = -1, diskUsed: Int64 = -1, diskTotal: Int64 = -1, logBytes: Int64 = 0) {
+            self.timeMs = timeMs
+            self.bytesIn = bytesIn
+            self.bytesOut = bytesOut
+            self.recordsIn = recordsIn
+            self.requests = requests
+            self.produceMedianMicros = produceMedianMicros
+            self.produceTailMicros = produceTailMicros
+            self.diskUsed = diskUsed
+            self.diskTotal = diskTotal
+            self.logBytes = logBytes
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             timeMs = reader.int64()

@@ -13,6 +13,10 @@ package struct DescribeLogDirsRequest: RequestMessage {
 
     package init() {}
 
+    package init(topics: [Topics]? = []) {
+        self.topics = topics
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         let flexible = version >= 2
         topics = reader.optionalStructs(flexible, nullable: true, version)
@@ -31,6 +35,11 @@ package struct DescribeLogDirsRequest: RequestMessage {
         package var partitions: [Int32] = []
 
         package init() {}
+
+        package init(topic: String = "", partitions: [Int32] = []) {
+            self.topic = topic
+            self.partitions = partitions
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             let flexible = version >= 2

@@ -15,6 +15,12 @@ package struct DescribeLogDirsResponse: ResponseMessage {
 
     package init() {}
 
+    package init(throttleTimeMs: Int32 = 0, errorCode: Int16 = 0, results: [Results] = []) {
+        self.throttleTimeMs = throttleTimeMs
+        self.errorCode = errorCode
+        self.results = results
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         let flexible = version >= 2
         throttleTimeMs = reader.int32()
@@ -48,6 +54,15 @@ package struct DescribeLogDirsResponse: ResponseMessage {
         package var isCordoned: Bool = false
 
         package init() {}
+
+        package init(errorCode: Int16 = 0, logDir: String = "", topics: [Topics] = [], totalBytes: Int64 = -1, usableBytes: Int64 = -1, isCordoned: Bool = false) {
+            self.errorCode = errorCode
+            self.logDir = logDir
+            self.topics = topics
+            self.totalBytes = totalBytes
+            self.usableBytes = usableBytes
+            self.isCordoned = isCordoned
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             let flexible = version >= 2
@@ -86,6 +101,11 @@ package struct DescribeLogDirsResponse: ResponseMessage {
 
             package init() {}
 
+            package init(name: String = "", partitions: [Partitions] = []) {
+                self.name = name
+                self.partitions = partitions
+            }
+
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 let flexible = version >= 2
                 name = reader.string(flexible)
@@ -110,6 +130,14 @@ package struct DescribeLogDirsResponse: ResponseMessage {
                 package var storedBytes: Int64 = -1
 
                 package init() {}
+
+                package init(partitionIndex: Int32 = 0, partitionSize: Int64 = 0, offsetLag: Int64 = 0, isFutureKey: Bool = false, storedBytes: Int64 = -1) {
+                    self.partitionIndex = partitionIndex
+                    self.partitionSize = partitionSize
+                    self.offsetLag = offsetLag
+                    self.isFutureKey = isFutureKey
+                    self.storedBytes = storedBytes
+                }
 
                 @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                     let flexible = version >= 2

@@ -25,6 +25,23 @@ package struct DescribeNodeResponse: ResponseMessage {
 
     package init() {}
 
+    package init(errorCode: Int16 = 0, nodeId: Int32 = 0, kinds: [Kinds] = [], version: String = "", nodesInMaintenance: [Int32] = [], leavingNodes: [Int32] = [], decommissionedNodes: [Int32] = [], pinnedTopics: [Uuid] = [], maxDiskPercent: Int8 = 0, strayFolders: [String] = [], strayCount: Int32 = 0, suggestions: [Suggestions] = [], lostVoters: [Int32] = [], disklessTopics: [Uuid] = []) {
+        self.errorCode = errorCode
+        self.nodeId = nodeId
+        self.kinds = kinds
+        self.version = version
+        self.nodesInMaintenance = nodesInMaintenance
+        self.leavingNodes = leavingNodes
+        self.decommissionedNodes = decommissionedNodes
+        self.pinnedTopics = pinnedTopics
+        self.maxDiskPercent = maxDiskPercent
+        self.strayFolders = strayFolders
+        self.strayCount = strayCount
+        self.suggestions = suggestions
+        self.lostVoters = lostVoters
+        self.disklessTopics = disklessTopics
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         errorCode = reader.int16()
         nodeId = reader.int32()
@@ -118,6 +135,12 @@ package struct DescribeNodeResponse: ResponseMessage {
 
         package init() {}
 
+        package init(name: String = "", count: Int32 = 0, alerts: [Alerts] = []) {
+            self.name = name
+            self.count = count
+            self.alerts = alerts
+        }
+
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             name = reader.string(true)
             count = reader.int32()
@@ -140,6 +163,13 @@ package struct DescribeNodeResponse: ResponseMessage {
             package var stopsWrites: Bool = false
 
             package init() {}
+
+            package init(subject: String = "", problem: String = "", advice: String = "", stopsWrites: Bool = false) {
+                self.subject = subject
+                self.problem = problem
+                self.advice = advice
+                self.stopsWrites = stopsWrites
+            }
 
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 subject = reader.string(true)
@@ -166,6 +196,12 @@ package struct DescribeNodeResponse: ResponseMessage {
         package var advice: String = ""
 
         package init() {}
+
+        package init(kind: String = "", problem: String = "", advice: String = "") {
+            self.kind = kind
+            self.problem = problem
+            self.advice = advice
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             kind = reader.string(true)

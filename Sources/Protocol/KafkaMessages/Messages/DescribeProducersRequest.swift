@@ -15,6 +15,12 @@ package struct DescribeProducersRequest: RequestMessage {
 
     package init() {}
 
+    package init(topics: [Topics] = [], mirror: Mirror = Mirror(), describesCopies: Bool = false) {
+        self.topics = topics
+        self.mirror = mirror
+        self.describesCopies = describesCopies
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         topics = reader.structs(true, version)
         var tags = reader.tags()
@@ -49,6 +55,11 @@ package struct DescribeProducersRequest: RequestMessage {
 
         package init() {}
 
+        package init(name: String = "", partitionIndexes: [Int32] = []) {
+            self.name = name
+            self.partitionIndexes = partitionIndexes
+        }
+
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             name = reader.string(true)
             partitionIndexes = reader.int32s(true)
@@ -73,6 +84,16 @@ package struct DescribeProducersRequest: RequestMessage {
         package var gap: String = ""
 
         package init() {}
+
+        package init(id: Uuid = .zero, leaseMs: Int32 = 0, bytesPerSecond: Int64 = -1, connections: Int32 = 0, source: Source = Source(), topics: [Topics] = [], gap: String = "") {
+            self.id = id
+            self.leaseMs = leaseMs
+            self.bytesPerSecond = bytesPerSecond
+            self.connections = connections
+            self.source = source
+            self.topics = topics
+            self.gap = gap
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             id = reader.uuid()
@@ -122,6 +143,19 @@ package struct DescribeProducersRequest: RequestMessage {
 
             package init() {}
 
+            package init(brokers: String = "", timeoutMs: Int32 = 0, clientId: String = "", softwareName: String = "", softwareVersion: String = "", mechanism: String = "", user: String = "", password: String = "", extensions: [Extensions] = [], tls: Tls = Tls()) {
+                self.brokers = brokers
+                self.timeoutMs = timeoutMs
+                self.clientId = clientId
+                self.softwareName = softwareName
+                self.softwareVersion = softwareVersion
+                self.mechanism = mechanism
+                self.user = user
+                self.password = password
+                self.extensions = extensions
+                self.tls = tls
+            }
+
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 brokers = reader.string(true)
                 timeoutMs = reader.int32()
@@ -159,6 +193,11 @@ package struct DescribeProducersRequest: RequestMessage {
 
                 package init() {}
 
+                package init(name: String = "", value: String = "") {
+                    self.name = name
+                    self.value = value
+                }
+
                 @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                     name = reader.string(true)
                     value = reader.string(true)
@@ -188,6 +227,19 @@ package struct DescribeProducersRequest: RequestMessage {
                 package var trustPassword: String? = nil
 
                 package init() {}
+
+                package init(oldestVersion: Int16 = 0, newestVersion: Int16 = 0, cipherSuites: [String] = [], checksHost: Bool = false, checksServer: Bool = false, key: [UInt8] = [], keyPassword: String? = nil, certificates: [UInt8] = [], trusted: [Trusted] = [], trustPassword: String? = nil) {
+                    self.oldestVersion = oldestVersion
+                    self.newestVersion = newestVersion
+                    self.cipherSuites = cipherSuites
+                    self.checksHost = checksHost
+                    self.checksServer = checksServer
+                    self.key = key
+                    self.keyPassword = keyPassword
+                    self.certificates = certificates
+                    self.trusted = trusted
+                    self.trustPassword = trustPassword
+                }
 
                 @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                     oldestVersion = reader.int16()
@@ -225,6 +277,10 @@ package struct DescribeProducersRequest: RequestMessage {
 
                     package init() {}
 
+                    package init(content: [UInt8] = []) {
+                        self.content = content
+                    }
+
                     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                         content = reader.bytes(true)
                         reader.skipTags(true)
@@ -248,6 +304,13 @@ package struct DescribeProducersRequest: RequestMessage {
             package var partitionCount: Int32 = 0
 
             package init() {}
+
+            package init(name: String = "", topicId: Uuid = .zero, originalId: Uuid = .zero, partitionCount: Int32 = 0) {
+                self.name = name
+                self.topicId = topicId
+                self.originalId = originalId
+                self.partitionCount = partitionCount
+            }
 
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 name = reader.string(true)

@@ -14,6 +14,12 @@ package struct DescribeProducersResponse: ResponseMessage {
 
     package init() {}
 
+    package init(throttleTimeMs: Int32 = 0, topics: [Topics] = [], mirror: Mirror = Mirror()) {
+        self.throttleTimeMs = throttleTimeMs
+        self.topics = topics
+        self.mirror = mirror
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         throttleTimeMs = reader.int32()
         topics = reader.structs(true, version)
@@ -44,6 +50,11 @@ package struct DescribeProducersResponse: ResponseMessage {
 
         package init() {}
 
+        package init(name: String = "", partitions: [Partitions] = []) {
+            self.name = name
+            self.partitions = partitions
+        }
+
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             name = reader.string(true)
             partitions = reader.structs(true, version)
@@ -65,6 +76,14 @@ package struct DescribeProducersResponse: ResponseMessage {
             package var copyState: Int8 = 0
 
             package init() {}
+
+            package init(partitionIndex: Int32 = 0, errorCode: Int16 = 0, errorMessage: String? = nil, activeProducers: [ActiveProducers] = [], copyState: Int8 = 0) {
+                self.partitionIndex = partitionIndex
+                self.errorCode = errorCode
+                self.errorMessage = errorMessage
+                self.activeProducers = activeProducers
+                self.copyState = copyState
+            }
 
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 partitionIndex = reader.int32()
@@ -104,6 +123,15 @@ package struct DescribeProducersResponse: ResponseMessage {
 
                 package init() {}
 
+                package init(producerId: Int64 = 0, producerEpoch: Int32 = 0, lastSequence: Int32 = -1, lastTimestamp: Int64 = -1, coordinatorEpoch: Int32 = 0, currentTxnStartOffset: Int64 = -1) {
+                    self.producerId = producerId
+                    self.producerEpoch = producerEpoch
+                    self.lastSequence = lastSequence
+                    self.lastTimestamp = lastTimestamp
+                    self.coordinatorEpoch = coordinatorEpoch
+                    self.currentTxnStartOffset = currentTxnStartOffset
+                }
+
                 @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                     producerId = reader.int64()
                     producerEpoch = reader.int32()
@@ -136,6 +164,13 @@ package struct DescribeProducersResponse: ResponseMessage {
 
         package init() {}
 
+        package init(id: Uuid = .zero, errorCode: Int16 = 0, byteCount: Int64 = 0, partitions: [Partitions] = []) {
+            self.id = id
+            self.errorCode = errorCode
+            self.byteCount = byteCount
+            self.partitions = partitions
+        }
+
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             id = reader.uuid()
             errorCode = reader.int16()
@@ -163,6 +198,14 @@ package struct DescribeProducersResponse: ResponseMessage {
             package var errorMessage: String? = nil
 
             package init() {}
+
+            package init(topicId: Uuid = .zero, partitionIndex: Int32 = 0, copiedOffset: Int64 = 0, sourceEndOffset: Int64 = -1, errorMessage: String? = nil) {
+                self.topicId = topicId
+                self.partitionIndex = partitionIndex
+                self.copiedOffset = copiedOffset
+                self.sourceEndOffset = sourceEndOffset
+                self.errorMessage = errorMessage
+            }
 
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 topicId = reader.uuid()

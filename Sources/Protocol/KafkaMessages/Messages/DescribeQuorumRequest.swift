@@ -13,6 +13,10 @@ package struct DescribeQuorumRequest: RequestMessage {
 
     package init() {}
 
+    package init(topics: [Topics] = []) {
+        self.topics = topics
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         topics = reader.structs(true, version)
         reader.skipTags(true)
@@ -29,6 +33,11 @@ package struct DescribeQuorumRequest: RequestMessage {
         package var partitions: [Partitions] = []
 
         package init() {}
+
+        package init(topicName: String = "", partitions: [Partitions] = []) {
+            self.topicName = topicName
+            self.partitions = partitions
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             topicName = reader.string(true)
@@ -47,6 +56,10 @@ package struct DescribeQuorumRequest: RequestMessage {
             package var partitionIndex: Int32 = 0
 
             package init() {}
+
+            package init(partitionIndex: Int32 = 0) {
+                self.partitionIndex = partitionIndex
+            }
 
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 partitionIndex = reader.int32()

@@ -17,6 +17,13 @@ package struct DescribeQuorumResponse: ResponseMessage {
 
     package init() {}
 
+    package init(errorCode: Int16 = 0, errorMessage: String? = "", topics: [Topics] = [], nodes: [Nodes] = []) {
+        self.errorCode = errorCode
+        self.errorMessage = errorMessage
+        self.topics = topics
+        self.nodes = nodes
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         errorCode = reader.int16()
         if version >= 2 {
@@ -48,6 +55,11 @@ package struct DescribeQuorumResponse: ResponseMessage {
 
         package init() {}
 
+        package init(topicName: String = "", partitions: [Partitions] = []) {
+            self.topicName = topicName
+            self.partitions = partitions
+        }
+
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             topicName = reader.string(true)
             partitions = reader.structs(true, version)
@@ -73,6 +85,17 @@ package struct DescribeQuorumResponse: ResponseMessage {
             package var observers: [Observers] = []
 
             package init() {}
+
+            package init(partitionIndex: Int32 = 0, errorCode: Int16 = 0, errorMessage: String? = "", leaderId: Int32 = 0, leaderEpoch: Int32 = 0, highWatermark: Int64 = 0, currentVoters: [CurrentVoters] = [], observers: [Observers] = []) {
+                self.partitionIndex = partitionIndex
+                self.errorCode = errorCode
+                self.errorMessage = errorMessage
+                self.leaderId = leaderId
+                self.leaderEpoch = leaderEpoch
+                self.highWatermark = highWatermark
+                self.currentVoters = currentVoters
+                self.observers = observers
+            }
 
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 partitionIndex = reader.int32()
@@ -115,6 +138,14 @@ package struct DescribeQuorumResponse: ResponseMessage {
 
                 package init() {}
 
+                package init(replicaId: Int32 = 0, replicaDirectoryId: Uuid = .zero, logEndOffset: Int64 = 0, lastFetchTimestamp: Int64 = -1, lastCaughtUpTimestamp: Int64 = -1) {
+                    self.replicaId = replicaId
+                    self.replicaDirectoryId = replicaDirectoryId
+                    self.logEndOffset = logEndOffset
+                    self.lastFetchTimestamp = lastFetchTimestamp
+                    self.lastCaughtUpTimestamp = lastCaughtUpTimestamp
+                }
+
                 @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                     replicaId = reader.int32()
                     if version >= 2 {
@@ -155,6 +186,14 @@ package struct DescribeQuorumResponse: ResponseMessage {
 
                 package init() {}
 
+                package init(replicaId: Int32 = 0, replicaDirectoryId: Uuid = .zero, logEndOffset: Int64 = 0, lastFetchTimestamp: Int64 = -1, lastCaughtUpTimestamp: Int64 = -1) {
+                    self.replicaId = replicaId
+                    self.replicaDirectoryId = replicaDirectoryId
+                    self.logEndOffset = logEndOffset
+                    self.lastFetchTimestamp = lastFetchTimestamp
+                    self.lastCaughtUpTimestamp = lastCaughtUpTimestamp
+                }
+
                 @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                     replicaId = reader.int32()
                     if version >= 2 {
@@ -191,6 +230,11 @@ package struct DescribeQuorumResponse: ResponseMessage {
 
         package init() {}
 
+        package init(nodeId: Int32 = 0, listeners: [Listeners] = []) {
+            self.nodeId = nodeId
+            self.listeners = listeners
+        }
+
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             nodeId = reader.int32()
             listeners = reader.structs(true, version)
@@ -210,6 +254,12 @@ package struct DescribeQuorumResponse: ResponseMessage {
             package var port: UInt16 = 0
 
             package init() {}
+
+            package init(name: String = "", host: String = "", port: UInt16 = 0) {
+                self.name = name
+                self.host = host
+                self.port = port
+            }
 
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 name = reader.string(true)

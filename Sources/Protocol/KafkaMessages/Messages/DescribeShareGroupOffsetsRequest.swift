@@ -13,6 +13,10 @@ package struct DescribeShareGroupOffsetsRequest: RequestMessage {
 
     package init() {}
 
+    package init(groups: [Groups] = []) {
+        self.groups = groups
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         groups = reader.structs(true, version)
         reader.skipTags(true)
@@ -29,6 +33,11 @@ package struct DescribeShareGroupOffsetsRequest: RequestMessage {
         package var topics: [Topics]? = []
 
         package init() {}
+
+        package init(groupId: String = "", topics: [Topics]? = []) {
+            self.groupId = groupId
+            self.topics = topics
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             groupId = reader.string(true)
@@ -48,6 +57,11 @@ package struct DescribeShareGroupOffsetsRequest: RequestMessage {
             package var partitions: [Int32] = []
 
             package init() {}
+
+            package init(topicName: String = "", partitions: [Int32] = []) {
+                self.topicName = topicName
+                self.partitions = partitions
+            }
 
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 topicName = reader.string(true)

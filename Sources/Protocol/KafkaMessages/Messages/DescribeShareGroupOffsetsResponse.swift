@@ -13,6 +13,11 @@ package struct DescribeShareGroupOffsetsResponse: ResponseMessage {
 
     package init() {}
 
+    package init(throttleTimeMs: Int32 = 0, groups: [Groups] = []) {
+        self.throttleTimeMs = throttleTimeMs
+        self.groups = groups
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         throttleTimeMs = reader.int32()
         groups = reader.structs(true, version)
@@ -33,6 +38,13 @@ package struct DescribeShareGroupOffsetsResponse: ResponseMessage {
         package var errorMessage: String? = nil
 
         package init() {}
+
+        package init(groupId: String = "", topics: [Topics] = [], errorCode: Int16 = 0, errorMessage: String? = nil) {
+            self.groupId = groupId
+            self.topics = topics
+            self.errorCode = errorCode
+            self.errorMessage = errorMessage
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             groupId = reader.string(true)
@@ -57,6 +69,12 @@ package struct DescribeShareGroupOffsetsResponse: ResponseMessage {
             package var partitions: [Partitions] = []
 
             package init() {}
+
+            package init(topicName: String = "", topicId: Uuid = .zero, partitions: [Partitions] = []) {
+                self.topicName = topicName
+                self.topicId = topicId
+                self.partitions = partitions
+            }
 
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 topicName = reader.string(true)
@@ -83,6 +101,15 @@ package struct DescribeShareGroupOffsetsResponse: ResponseMessage {
                 package var errorMessage: String? = nil
 
                 package init() {}
+
+                package init(partitionIndex: Int32 = 0, startOffset: Int64 = 0, leaderEpoch: Int32 = 0, lag: Int64 = -1, errorCode: Int16 = 0, errorMessage: String? = nil) {
+                    self.partitionIndex = partitionIndex
+                    self.startOffset = startOffset
+                    self.leaderEpoch = leaderEpoch
+                    self.lag = lag
+                    self.errorCode = errorCode
+                    self.errorMessage = errorMessage
+                }
 
                 @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                     partitionIndex = reader.int32()

@@ -14,6 +14,11 @@ package struct DescribeTableRequest: RequestMessage {
 
     package init() {}
 
+    package init(topic: String = "", asksForWrites: Bool = false) {
+        self.topic = topic
+        self.asksForWrites = asksForWrites
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         topic = reader.string(true)
         var tags = reader.tags()

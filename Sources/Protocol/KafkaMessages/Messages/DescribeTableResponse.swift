@@ -15,6 +15,13 @@ package struct DescribeTableResponse: ResponseMessage {
 
     package init() {}
 
+    package init(errorCode: Int16 = 0, apiUrl: String = "", partitions: [Partitions] = [], errorMessage: String? = nil) {
+        self.errorCode = errorCode
+        self.apiUrl = apiUrl
+        self.partitions = partitions
+        self.errorMessage = errorMessage
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         errorCode = reader.int16()
         apiUrl = reader.string(true)
@@ -51,6 +58,16 @@ package struct DescribeTableResponse: ResponseMessage {
         package var undecided: [Undecided] = []
 
         package init() {}
+
+        package init(index: Int32 = 0, compactedOffset: Int64 = 0, sizeBytes: Int64 = 0, purgedOffset: Int64 = 0, cleanedInTier: Int64 = 0, writtenEnd: Int64 = -1, undecided: [Undecided] = []) {
+            self.index = index
+            self.compactedOffset = compactedOffset
+            self.sizeBytes = sizeBytes
+            self.purgedOffset = purgedOffset
+            self.cleanedInTier = cleanedInTier
+            self.writtenEnd = writtenEnd
+            self.undecided = undecided
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             index = reader.int32()
@@ -101,6 +118,11 @@ package struct DescribeTableResponse: ResponseMessage {
             package var firstOffset: Int64 = 0
 
             package init() {}
+
+            package init(producerId: Int64 = 0, firstOffset: Int64 = 0) {
+                self.producerId = producerId
+                self.firstOffset = firstOffset
+            }
 
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 producerId = reader.int64()

@@ -15,6 +15,12 @@ package struct DescribeTopicPartitionsRequest: RequestMessage {
 
     package init() {}
 
+    package init(topics: [Topics] = [], responsePartitionLimit: Int32 = 2000, cursor: Cursor? = nil) {
+        self.topics = topics
+        self.responsePartitionLimit = responsePartitionLimit
+        self.cursor = cursor
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         topics = reader.structs(true, version)
         responsePartitionLimit = reader.int32()
@@ -35,6 +41,10 @@ package struct DescribeTopicPartitionsRequest: RequestMessage {
 
         package init() {}
 
+        package init(name: String = "") {
+            self.name = name
+        }
+
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             name = reader.string(true)
             reader.skipTags(true)
@@ -52,6 +62,11 @@ package struct DescribeTopicPartitionsRequest: RequestMessage {
         package var partitionIndex: Int32 = 0
 
         package init() {}
+
+        package init(topicName: String = "", partitionIndex: Int32 = 0) {
+            self.topicName = topicName
+            self.partitionIndex = partitionIndex
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             topicName = reader.string(true)

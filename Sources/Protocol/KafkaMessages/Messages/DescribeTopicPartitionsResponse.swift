@@ -14,6 +14,12 @@ package struct DescribeTopicPartitionsResponse: ResponseMessage {
 
     package init() {}
 
+    package init(throttleTimeMs: Int32 = 0, topics: [Topics] = [], nextCursor: NextCursor? = nil) {
+        self.throttleTimeMs = throttleTimeMs
+        self.topics = topics
+        self.nextCursor = nextCursor
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         throttleTimeMs = reader.int32()
         topics = reader.structs(true, version)
@@ -38,6 +44,15 @@ package struct DescribeTopicPartitionsResponse: ResponseMessage {
         package var topicAuthorizedOperations: Int32 = -2147483648
 
         package init() {}
+
+        package init(errorCode: Int16 = 0, name: String? = "", topicId: Uuid = .zero, isInternal: Bool = false, partitions: [Partitions] = [], topicAuthorizedOperations: Int32 = -2147483648) {
+            self.errorCode = errorCode
+            self.name = name
+            self.topicId = topicId
+            self.isInternal = isInternal
+            self.partitions = partitions
+            self.topicAuthorizedOperations = topicAuthorizedOperations
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             errorCode = reader.int16()
@@ -73,6 +88,18 @@ package struct DescribeTopicPartitionsResponse: ResponseMessage {
 
             package init() {}
 
+            package init(errorCode: Int16 = 0, partitionIndex: Int32 = 0, leaderId: Int32 = 0, leaderEpoch: Int32 = -1, replicaNodes: [Int32] = [], isrNodes: [Int32] = [], eligibleLeaderReplicas: [Int32]? = nil, lastKnownElr: [Int32]? = nil, offlineReplicas: [Int32] = []) {
+                self.errorCode = errorCode
+                self.partitionIndex = partitionIndex
+                self.leaderId = leaderId
+                self.leaderEpoch = leaderEpoch
+                self.replicaNodes = replicaNodes
+                self.isrNodes = isrNodes
+                self.eligibleLeaderReplicas = eligibleLeaderReplicas
+                self.lastKnownElr = lastKnownElr
+                self.offlineReplicas = offlineReplicas
+            }
+
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 errorCode = reader.int16()
                 partitionIndex = reader.int32()
@@ -107,6 +134,11 @@ package struct DescribeTopicPartitionsResponse: ResponseMessage {
         package var partitionIndex: Int32 = 0
 
         package init() {}
+
+        package init(topicName: String = "", partitionIndex: Int32 = 0) {
+            self.topicName = topicName
+            self.partitionIndex = partitionIndex
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             topicName = reader.string(true)

@@ -13,6 +13,10 @@ package struct DescribeTransactionsRequest: RequestMessage {
 
     package init() {}
 
+    package init(transactionalIds: [String] = []) {
+        self.transactionalIds = transactionalIds
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         transactionalIds = reader.strings(true)
         reader.skipTags(true)

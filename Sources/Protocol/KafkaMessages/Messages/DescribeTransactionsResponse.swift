@@ -13,6 +13,11 @@ package struct DescribeTransactionsResponse: ResponseMessage {
 
     package init() {}
 
+    package init(throttleTimeMs: Int32 = 0, transactionStates: [TransactionStates] = []) {
+        self.throttleTimeMs = throttleTimeMs
+        self.transactionStates = transactionStates
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         throttleTimeMs = reader.int32()
         transactionStates = reader.structs(true, version)
@@ -38,6 +43,18 @@ package struct DescribeTransactionsResponse: ResponseMessage {
         package var preparedTimeMs: Int64 = -1
 
         package init() {}
+
+        package init(errorCode: Int16 = 0, transactionalId: String = "", transactionState: String = "", transactionTimeoutMs: Int32 = 0, transactionStartTimeMs: Int64 = 0, producerId: Int64 = 0, producerEpoch: Int16 = 0, topics: [Topics] = [], preparedTimeMs: Int64 = -1) {
+            self.errorCode = errorCode
+            self.transactionalId = transactionalId
+            self.transactionState = transactionState
+            self.transactionTimeoutMs = transactionTimeoutMs
+            self.transactionStartTimeMs = transactionStartTimeMs
+            self.producerId = producerId
+            self.producerEpoch = producerEpoch
+            self.topics = topics
+            self.preparedTimeMs = preparedTimeMs
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             errorCode = reader.int16()
@@ -80,6 +97,11 @@ package struct DescribeTransactionsResponse: ResponseMessage {
             package var partitions: [Int32] = []
 
             package init() {}
+
+            package init(topic: String = "", partitions: [Int32] = []) {
+                self.topic = topic
+                self.partitions = partitions
+            }
 
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 topic = reader.string(true)

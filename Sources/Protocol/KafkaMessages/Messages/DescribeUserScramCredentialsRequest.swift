@@ -13,6 +13,10 @@ package struct DescribeUserScramCredentialsRequest: RequestMessage {
 
     package init() {}
 
+    package init(users: [Users]? = []) {
+        self.users = users
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         users = reader.optionalStructs(true, nullable: true, version)
         reader.skipTags(true)
@@ -28,6 +32,10 @@ package struct DescribeUserScramCredentialsRequest: RequestMessage {
         package var name: String = ""
 
         package init() {}
+
+        package init(name: String = "") {
+            self.name = name
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             name = reader.string(true)

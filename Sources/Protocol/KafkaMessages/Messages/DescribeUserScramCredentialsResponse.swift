@@ -15,6 +15,13 @@ package struct DescribeUserScramCredentialsResponse: ResponseMessage {
 
     package init() {}
 
+    package init(throttleTimeMs: Int32 = 0, errorCode: Int16 = 0, errorMessage: String? = "", results: [Results] = []) {
+        self.throttleTimeMs = throttleTimeMs
+        self.errorCode = errorCode
+        self.errorMessage = errorMessage
+        self.results = results
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         throttleTimeMs = reader.int32()
         errorCode = reader.int16()
@@ -40,6 +47,13 @@ package struct DescribeUserScramCredentialsResponse: ResponseMessage {
 
         package init() {}
 
+        package init(user: String = "", errorCode: Int16 = 0, errorMessage: String? = "", credentialInfos: [CredentialInfos] = []) {
+            self.user = user
+            self.errorCode = errorCode
+            self.errorMessage = errorMessage
+            self.credentialInfos = credentialInfos
+        }
+
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             user = reader.string(true)
             errorCode = reader.int16()
@@ -62,6 +76,11 @@ package struct DescribeUserScramCredentialsResponse: ResponseMessage {
             package var iterations: Int32 = 0
 
             package init() {}
+
+            package init(mechanism: Int8 = 0, iterations: Int32 = 0) {
+                self.mechanism = mechanism
+                self.iterations = iterations
+            }
 
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 mechanism = reader.int8()

@@ -16,6 +16,12 @@ package struct ElectLeadersRequest: RequestMessage {
 
     package init() {}
 
+    package init(electionType: Int8 = 0, topicPartitions: [TopicPartitions]? = [], timeoutMs: Int32 = 60000) {
+        self.electionType = electionType
+        self.topicPartitions = topicPartitions
+        self.timeoutMs = timeoutMs
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         let flexible = version >= 2
         if version >= 1 {
@@ -42,6 +48,11 @@ package struct ElectLeadersRequest: RequestMessage {
         package var partitions: [Int32] = []
 
         package init() {}
+
+        package init(topic: String = "", partitions: [Int32] = []) {
+            self.topic = topic
+            self.partitions = partitions
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             let flexible = version >= 2

@@ -15,6 +15,12 @@ package struct ElectLeadersResponse: ResponseMessage {
 
     package init() {}
 
+    package init(throttleTimeMs: Int32 = 0, errorCode: Int16 = 0, replicaElectionResults: [ReplicaElectionResults] = []) {
+        self.throttleTimeMs = throttleTimeMs
+        self.errorCode = errorCode
+        self.replicaElectionResults = replicaElectionResults
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         let flexible = version >= 2
         throttleTimeMs = reader.int32()
@@ -42,6 +48,11 @@ package struct ElectLeadersResponse: ResponseMessage {
 
         package init() {}
 
+        package init(topic: String = "", partitionResult: [PartitionResult] = []) {
+            self.topic = topic
+            self.partitionResult = partitionResult
+        }
+
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             let flexible = version >= 2
             topic = reader.string(flexible)
@@ -63,6 +74,12 @@ package struct ElectLeadersResponse: ResponseMessage {
             package var errorMessage: String? = ""
 
             package init() {}
+
+            package init(partitionId: Int32 = 0, errorCode: Int16 = 0, errorMessage: String? = "") {
+                self.partitionId = partitionId
+                self.errorCode = errorCode
+                self.errorMessage = errorMessage
+            }
 
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 let flexible = version >= 2

@@ -18,6 +18,13 @@ package struct EndQuorumEpochRequest: RequestMessage {
 
     package init() {}
 
+    package init(clusterId: String? = nil, topics: [Topics] = [], leaderEndpoints: [LeaderEndpoints] = [], sender: Sender = Sender()) {
+        self.clusterId = clusterId
+        self.topics = topics
+        self.leaderEndpoints = leaderEndpoints
+        self.sender = sender
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         let flexible = version >= 1
         clusterId = reader.optionalString(flexible, nullable: true)
@@ -60,6 +67,11 @@ package struct EndQuorumEpochRequest: RequestMessage {
 
         package init() {}
 
+        package init(topicName: String = "", partitions: [Partitions] = []) {
+            self.topicName = topicName
+            self.partitions = partitions
+        }
+
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             let flexible = version >= 1
             topicName = reader.string(flexible)
@@ -85,6 +97,14 @@ package struct EndQuorumEpochRequest: RequestMessage {
             package var preferredCandidates: [PreferredCandidates] = []
 
             package init() {}
+
+            package init(partitionIndex: Int32 = 0, leaderId: Int32 = 0, leaderEpoch: Int32 = 0, preferredSuccessors: [Int32] = [], preferredCandidates: [PreferredCandidates] = []) {
+                self.partitionIndex = partitionIndex
+                self.leaderId = leaderId
+                self.leaderEpoch = leaderEpoch
+                self.preferredSuccessors = preferredSuccessors
+                self.preferredCandidates = preferredCandidates
+            }
 
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 let flexible = version >= 1
@@ -121,6 +141,11 @@ package struct EndQuorumEpochRequest: RequestMessage {
 
                 package init() {}
 
+                package init(candidateId: Int32 = 0, candidateDirectoryId: Uuid = .zero) {
+                    self.candidateId = candidateId
+                    self.candidateDirectoryId = candidateDirectoryId
+                }
+
                 @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                     candidateId = reader.int32()
                     candidateDirectoryId = reader.uuid()
@@ -143,6 +168,12 @@ package struct EndQuorumEpochRequest: RequestMessage {
         package var port: UInt16 = 0
 
         package init() {}
+
+        package init(name: String = "", host: String = "", port: UInt16 = 0) {
+            self.name = name
+            self.host = host
+            self.port = port
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             name = reader.string(true)
@@ -170,6 +201,16 @@ package struct EndQuorumEpochRequest: RequestMessage {
         package var committedChecksum: Int32 = 0
 
         package init() {}
+
+        package init(nodeId: Int32 = 0, incarnation: Uuid = .zero, birthId: Uuid = .zero, birthOffset: Int64 = 0, committedEnd: Int64 = 0, committedEpoch: Int32 = -1, committedChecksum: Int32 = 0) {
+            self.nodeId = nodeId
+            self.incarnation = incarnation
+            self.birthId = birthId
+            self.birthOffset = birthOffset
+            self.committedEnd = committedEnd
+            self.committedEpoch = committedEpoch
+            self.committedChecksum = committedChecksum
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             nodeId = reader.int32()

@@ -16,6 +16,13 @@ package struct EndTxnRequest: RequestMessage {
 
     package init() {}
 
+    package init(transactionalId: String = "", producerId: Int64 = 0, producerEpoch: Int16 = 0, committed: Bool = false) {
+        self.transactionalId = transactionalId
+        self.producerId = producerId
+        self.producerEpoch = producerEpoch
+        self.committed = committed
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         let flexible = version >= 3
         transactionalId = reader.string(flexible)

@@ -15,6 +15,12 @@ package struct EnvelopeRequest: RequestMessage {
 
     package init() {}
 
+    package init(requestData: [UInt8] = [], requestPrincipal: [UInt8]? = [], clientHostAddress: [UInt8] = []) {
+        self.requestData = requestData
+        self.requestPrincipal = requestPrincipal
+        self.clientHostAddress = clientHostAddress
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         requestData = reader.bytes(true)
         requestPrincipal = reader.optionalBytes(true, nullable: true)

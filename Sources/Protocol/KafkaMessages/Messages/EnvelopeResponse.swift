@@ -13,6 +13,11 @@ package struct EnvelopeResponse: ResponseMessage {
 
     package init() {}
 
+    package init(responseData: [UInt8]? = nil, errorCode: Int16 = 0) {
+        self.responseData = responseData
+        self.errorCode = errorCode
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         responseData = reader.optionalBytes(true, nullable: true)
         errorCode = reader.int16()

@@ -14,6 +14,11 @@ package struct ExpireDelegationTokenRequest: RequestMessage {
 
     package init() {}
 
+    package init(hmac: [UInt8] = [], expiryTimePeriodMs: Int64 = 0) {
+        self.hmac = hmac
+        self.expiryTimePeriodMs = expiryTimePeriodMs
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         let flexible = version >= 2
         hmac = reader.bytes(flexible)

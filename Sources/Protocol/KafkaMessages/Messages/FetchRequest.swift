@@ -37,6 +37,24 @@ package struct FetchRequest: RequestMessage {
 
     package init() {}
 
+    package init(clusterId: String? = nil, replicaId: Int32 = -1, replicaState: ReplicaState = ReplicaState(), maxWaitMs: Int32 = 0, minBytes: Int32 = 0, maxBytes: Int32 = 2147483647, isolationLevel: Int8 = 0, sessionId: Int32 = 0, sessionEpoch: Int32 = -1, topics: [Topics] = [], forgottenTopicsData: [ForgottenTopicsData] = [], rackId: String = "", sender: Sender = Sender(), knownPartitionCount: Int32 = 0, passesOpenTransactions: Bool = false) {
+        self.clusterId = clusterId
+        self.replicaId = replicaId
+        self.replicaState = replicaState
+        self.maxWaitMs = maxWaitMs
+        self.minBytes = minBytes
+        self.maxBytes = maxBytes
+        self.isolationLevel = isolationLevel
+        self.sessionId = sessionId
+        self.sessionEpoch = sessionEpoch
+        self.topics = topics
+        self.forgottenTopicsData = forgottenTopicsData
+        self.rackId = rackId
+        self.sender = sender
+        self.knownPartitionCount = knownPartitionCount
+        self.passesOpenTransactions = passesOpenTransactions
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         let flexible = version >= 12
         if version <= 14 {
@@ -129,6 +147,11 @@ package struct FetchRequest: RequestMessage {
 
         package init() {}
 
+        package init(replicaId: Int32 = -1, replicaEpoch: Int64 = -1) {
+            self.replicaId = replicaId
+            self.replicaEpoch = replicaEpoch
+        }
+
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             replicaId = reader.int32()
             replicaEpoch = reader.int64()
@@ -153,6 +176,12 @@ package struct FetchRequest: RequestMessage {
         package var partitions: [Partitions] = []
 
         package init() {}
+
+        package init(topic: String = "", topicId: Uuid = .zero, partitions: [Partitions] = []) {
+            self.topic = topic
+            self.topicId = topicId
+            self.partitions = partitions
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             let flexible = version >= 12
@@ -195,6 +224,17 @@ package struct FetchRequest: RequestMessage {
             package var highWatermark: Int64 = 9223372036854775807
 
             package init() {}
+
+            package init(partition: Int32 = 0, currentLeaderEpoch: Int32 = -1, fetchOffset: Int64 = 0, lastFetchedEpoch: Int32 = -1, logStartOffset: Int64 = -1, partitionMaxBytes: Int32 = 0, replicaDirectoryId: Uuid = .zero, highWatermark: Int64 = 9223372036854775807) {
+                self.partition = partition
+                self.currentLeaderEpoch = currentLeaderEpoch
+                self.fetchOffset = fetchOffset
+                self.lastFetchedEpoch = lastFetchedEpoch
+                self.logStartOffset = logStartOffset
+                self.partitionMaxBytes = partitionMaxBytes
+                self.replicaDirectoryId = replicaDirectoryId
+                self.highWatermark = highWatermark
+            }
 
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 let flexible = version >= 12
@@ -263,6 +303,12 @@ package struct FetchRequest: RequestMessage {
 
         package init() {}
 
+        package init(topic: String = "", topicId: Uuid = .zero, partitions: [Int32] = []) {
+            self.topic = topic
+            self.topicId = topicId
+            self.partitions = partitions
+        }
+
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             let flexible = version >= 12
             if version <= 12 {
@@ -299,6 +345,16 @@ package struct FetchRequest: RequestMessage {
         package var committedChecksum: Int32 = 0
 
         package init() {}
+
+        package init(nodeId: Int32 = 0, incarnation: Uuid = .zero, birthId: Uuid = .zero, birthOffset: Int64 = 0, committedEnd: Int64 = 0, committedEpoch: Int32 = -1, committedChecksum: Int32 = 0) {
+            self.nodeId = nodeId
+            self.incarnation = incarnation
+            self.birthId = birthId
+            self.birthOffset = birthOffset
+            self.committedEnd = committedEnd
+            self.committedEpoch = committedEpoch
+            self.committedChecksum = committedChecksum
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             nodeId = reader.int32()

@@ -19,6 +19,14 @@ package struct FetchResponse: ResponseMessage {
 
     package init() {}
 
+    package init(throttleTimeMs: Int32 = 0, errorCode: Int16 = 0, sessionId: Int32 = 0, responses: [Responses] = [], nodeEndpoints: [NodeEndpoints] = []) {
+        self.throttleTimeMs = throttleTimeMs
+        self.errorCode = errorCode
+        self.sessionId = sessionId
+        self.responses = responses
+        self.nodeEndpoints = nodeEndpoints
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         let flexible = version >= 12
         throttleTimeMs = reader.int32()
@@ -66,6 +74,12 @@ package struct FetchResponse: ResponseMessage {
 
         package init() {}
 
+        package init(topic: String = "", topicId: Uuid = .zero, partitions: [Partitions] = []) {
+            self.topic = topic
+            self.topicId = topicId
+            self.partitions = partitions
+        }
+
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             let flexible = version >= 12
             if version <= 12 {
@@ -112,6 +126,21 @@ package struct FetchResponse: ResponseMessage {
             package var records: Records = .empty
 
             package init() {}
+
+            package init(partitionIndex: Int32 = 0, errorCode: Int16 = 0, highWatermark: Int64 = 0, lastStableOffset: Int64 = -1, logStartOffset: Int64 = -1, divergingEpoch: DivergingEpoch = DivergingEpoch(), currentLeader: CurrentLeader = CurrentLeader(), snapshotId: SnapshotId = SnapshotId(), purge: Purge = Purge(), abortedTransactions: [AbortedTransactions]? = [], preferredReadReplica: Int32 = -1, records: Records = .empty) {
+                self.partitionIndex = partitionIndex
+                self.errorCode = errorCode
+                self.highWatermark = highWatermark
+                self.lastStableOffset = lastStableOffset
+                self.logStartOffset = logStartOffset
+                self.divergingEpoch = divergingEpoch
+                self.currentLeader = currentLeader
+                self.snapshotId = snapshotId
+                self.purge = purge
+                self.abortedTransactions = abortedTransactions
+                self.preferredReadReplica = preferredReadReplica
+                self.records = records
+            }
 
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 let flexible = version >= 12
@@ -187,6 +216,11 @@ package struct FetchResponse: ResponseMessage {
 
                 package init() {}
 
+                package init(epoch: Int32 = -1, endOffset: Int64 = -1) {
+                    self.epoch = epoch
+                    self.endOffset = endOffset
+                }
+
                 @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                     epoch = reader.int32()
                     endOffset = reader.int64()
@@ -208,6 +242,11 @@ package struct FetchResponse: ResponseMessage {
                 package var leaderEpoch: Int32 = -1
 
                 package init() {}
+
+                package init(leaderId: Int32 = -1, leaderEpoch: Int32 = -1) {
+                    self.leaderId = leaderId
+                    self.leaderEpoch = leaderEpoch
+                }
 
                 @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                     leaderId = reader.int32()
@@ -231,6 +270,11 @@ package struct FetchResponse: ResponseMessage {
 
                 package init() {}
 
+                package init(endOffset: Int64 = -1, epoch: Int32 = -1) {
+                    self.endOffset = endOffset
+                    self.epoch = epoch
+                }
+
                 @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                     endOffset = reader.int64()
                     epoch = reader.int32()
@@ -253,6 +297,11 @@ package struct FetchResponse: ResponseMessage {
 
                 package init() {}
 
+                package init(endOffset: Int64 = 0, digest: Int64 = 0) {
+                    self.endOffset = endOffset
+                    self.digest = digest
+                }
+
                 @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                     endOffset = reader.int64()
                     digest = reader.int64()
@@ -274,6 +323,11 @@ package struct FetchResponse: ResponseMessage {
                 package var firstOffset: Int64 = 0
 
                 package init() {}
+
+                package init(producerId: Int64 = 0, firstOffset: Int64 = 0) {
+                    self.producerId = producerId
+                    self.firstOffset = firstOffset
+                }
 
                 @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                     let flexible = version >= 12
@@ -300,6 +354,13 @@ package struct FetchResponse: ResponseMessage {
         package var rack: String? = nil
 
         package init() {}
+
+        package init(nodeId: Int32 = 0, host: String = "", port: Int32 = 0, rack: String? = nil) {
+            self.nodeId = nodeId
+            self.host = host
+            self.port = port
+            self.rack = rack
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             nodeId = reader.int32()

@@ -17,6 +17,14 @@ package struct FetchSnapshotRequest: RequestMessage {
 
     package init() {}
 
+    package init(clusterId: String? = nil, replicaId: Int32 = -1, maxBytes: Int32 = 2147483647, topics: [Topics] = [], sender: Sender = Sender()) {
+        self.clusterId = clusterId
+        self.replicaId = replicaId
+        self.maxBytes = maxBytes
+        self.topics = topics
+        self.sender = sender
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         replicaId = reader.int32()
         maxBytes = reader.int32()
@@ -55,6 +63,11 @@ package struct FetchSnapshotRequest: RequestMessage {
 
         package init() {}
 
+        package init(name: String = "", partitions: [Partitions] = []) {
+            self.name = name
+            self.partitions = partitions
+        }
+
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             name = reader.string(true)
             partitions = reader.structs(true, version)
@@ -77,6 +90,14 @@ package struct FetchSnapshotRequest: RequestMessage {
             package var replicaDirectoryId: Uuid = .zero
 
             package init() {}
+
+            package init(partition: Int32 = 0, currentLeaderEpoch: Int32 = 0, snapshotId: SnapshotId = SnapshotId(), position: Int64 = 0, replicaDirectoryId: Uuid = .zero) {
+                self.partition = partition
+                self.currentLeaderEpoch = currentLeaderEpoch
+                self.snapshotId = snapshotId
+                self.position = position
+                self.replicaDirectoryId = replicaDirectoryId
+            }
 
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 partition = reader.int32()
@@ -112,6 +133,11 @@ package struct FetchSnapshotRequest: RequestMessage {
 
                 package init() {}
 
+                package init(endOffset: Int64 = 0, epoch: Int32 = 0) {
+                    self.endOffset = endOffset
+                    self.epoch = epoch
+                }
+
                 @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                     endOffset = reader.int64()
                     epoch = reader.int32()
@@ -138,6 +164,16 @@ package struct FetchSnapshotRequest: RequestMessage {
         package var committedChecksum: Int32 = 0
 
         package init() {}
+
+        package init(nodeId: Int32 = 0, incarnation: Uuid = .zero, birthId: Uuid = .zero, birthOffset: Int64 = 0, committedEnd: Int64 = 0, committedEpoch: Int32 = -1, committedChecksum: Int32 = 0) {
+            self.nodeId = nodeId
+            self.incarnation = incarnation
+            self.birthId = birthId
+            self.birthOffset = birthOffset
+            self.committedEnd = committedEnd
+            self.committedEpoch = committedEpoch
+            self.committedChecksum = committedChecksum
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             nodeId = reader.int32()

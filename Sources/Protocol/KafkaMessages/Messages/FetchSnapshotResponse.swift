@@ -16,6 +16,13 @@ package struct FetchSnapshotResponse: ResponseMessage {
 
     package init() {}
 
+    package init(throttleTimeMs: Int32 = 0, errorCode: Int16 = 0, topics: [Topics] = [], nodeEndpoints: [NodeEndpoints] = []) {
+        self.throttleTimeMs = throttleTimeMs
+        self.errorCode = errorCode
+        self.topics = topics
+        self.nodeEndpoints = nodeEndpoints
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         throttleTimeMs = reader.int32()
         errorCode = reader.int16()
@@ -48,6 +55,11 @@ package struct FetchSnapshotResponse: ResponseMessage {
 
         package init() {}
 
+        package init(name: String = "", partitions: [Partitions] = []) {
+            self.name = name
+            self.partitions = partitions
+        }
+
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             name = reader.string(true)
             partitions = reader.structs(true, version)
@@ -71,6 +83,16 @@ package struct FetchSnapshotResponse: ResponseMessage {
             package var unalignedRecords: Records = .empty
 
             package init() {}
+
+            package init(index: Int32 = 0, errorCode: Int16 = 0, snapshotId: SnapshotId = SnapshotId(), currentLeader: CurrentLeader = CurrentLeader(), size: Int64 = 0, position: Int64 = 0, unalignedRecords: Records = .empty) {
+                self.index = index
+                self.errorCode = errorCode
+                self.snapshotId = snapshotId
+                self.currentLeader = currentLeader
+                self.size = size
+                self.position = position
+                self.unalignedRecords = unalignedRecords
+            }
 
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 index = reader.int32()
@@ -110,6 +132,11 @@ package struct FetchSnapshotResponse: ResponseMessage {
 
                 package init() {}
 
+                package init(endOffset: Int64 = 0, epoch: Int32 = 0) {
+                    self.endOffset = endOffset
+                    self.epoch = epoch
+                }
+
                 @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                     endOffset = reader.int64()
                     epoch = reader.int32()
@@ -129,6 +156,11 @@ package struct FetchSnapshotResponse: ResponseMessage {
                 package var leaderEpoch: Int32 = 0
 
                 package init() {}
+
+                package init(leaderId: Int32 = 0, leaderEpoch: Int32 = 0) {
+                    self.leaderId = leaderId
+                    self.leaderEpoch = leaderEpoch
+                }
 
                 @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                     leaderId = reader.int32()
@@ -154,6 +186,12 @@ package struct FetchSnapshotResponse: ResponseMessage {
         package var port: UInt16 = 0
 
         package init() {}
+
+        package init(nodeId: Int32 = 0, host: String = "", port: UInt16 = 0) {
+            self.nodeId = nodeId
+            self.host = host
+            self.port = port
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             nodeId = reader.int32()

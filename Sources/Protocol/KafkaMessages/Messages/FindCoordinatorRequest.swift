@@ -18,6 +18,12 @@ package struct FindCoordinatorRequest: RequestMessage {
 
     package init() {}
 
+    package init(key: String = "", keyType: Int8 = 0, coordinatorKeys: [String] = []) {
+        self.key = key
+        self.keyType = keyType
+        self.coordinatorKeys = coordinatorKeys
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         let flexible = version >= 3
         if version <= 3 {

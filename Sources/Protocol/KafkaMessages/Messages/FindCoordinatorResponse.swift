@@ -25,6 +25,16 @@ package struct FindCoordinatorResponse: ResponseMessage {
 
     package init() {}
 
+    package init(throttleTimeMs: Int32 = 0, errorCode: Int16 = 0, errorMessage: String? = "", nodeId: Int32 = 0, host: String = "", port: Int32 = 0, coordinators: [Coordinators] = []) {
+        self.throttleTimeMs = throttleTimeMs
+        self.errorCode = errorCode
+        self.errorMessage = errorMessage
+        self.nodeId = nodeId
+        self.host = host
+        self.port = port
+        self.coordinators = coordinators
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         let flexible = version >= 3
         if version >= 1 {
@@ -79,6 +89,15 @@ package struct FindCoordinatorResponse: ResponseMessage {
         package var errorMessage: String? = ""
 
         package init() {}
+
+        package init(key: String = "", nodeId: Int32 = 0, host: String = "", port: Int32 = 0, errorCode: Int16 = 0, errorMessage: String? = "") {
+            self.key = key
+            self.nodeId = nodeId
+            self.host = host
+            self.port = port
+            self.errorCode = errorCode
+            self.errorMessage = errorMessage
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             key = reader.string(true)

@@ -13,6 +13,10 @@ package struct GetTelemetrySubscriptionsRequest: RequestMessage {
 
     package init() {}
 
+    package init(clientInstanceId: Uuid = .zero) {
+        self.clientInstanceId = clientInstanceId
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         clientInstanceId = reader.uuid()
         reader.skipTags(true)

@@ -20,6 +20,18 @@ package struct GetTelemetrySubscriptionsResponse: ResponseMessage {
 
     package init() {}
 
+    package init(throttleTimeMs: Int32 = 0, errorCode: Int16 = 0, clientInstanceId: Uuid = .zero, subscriptionId: Int32 = 0, acceptedCompressionTypes: [Int8] = [], pushIntervalMs: Int32 = 0, telemetryMaxBytes: Int32 = 0, deltaTemporality: Bool = false, requestedMetrics: [String] = []) {
+        self.throttleTimeMs = throttleTimeMs
+        self.errorCode = errorCode
+        self.clientInstanceId = clientInstanceId
+        self.subscriptionId = subscriptionId
+        self.acceptedCompressionTypes = acceptedCompressionTypes
+        self.pushIntervalMs = pushIntervalMs
+        self.telemetryMaxBytes = telemetryMaxBytes
+        self.deltaTemporality = deltaTemporality
+        self.requestedMetrics = requestedMetrics
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         throttleTimeMs = reader.int32()
         errorCode = reader.int16()

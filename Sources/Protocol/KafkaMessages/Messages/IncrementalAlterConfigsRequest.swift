@@ -14,6 +14,11 @@ package struct IncrementalAlterConfigsRequest: RequestMessage {
 
     package init() {}
 
+    package init(resources: [Resources] = [], validateOnly: Bool = false) {
+        self.resources = resources
+        self.validateOnly = validateOnly
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         let flexible = version >= 1
         resources = reader.structs(flexible, version)
@@ -35,6 +40,12 @@ package struct IncrementalAlterConfigsRequest: RequestMessage {
         package var configs: [Configs] = []
 
         package init() {}
+
+        package init(resourceType: Int8 = 0, resourceName: String = "", configs: [Configs] = []) {
+            self.resourceType = resourceType
+            self.resourceName = resourceName
+            self.configs = configs
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             let flexible = version >= 1
@@ -59,6 +70,12 @@ package struct IncrementalAlterConfigsRequest: RequestMessage {
             package var value: String? = ""
 
             package init() {}
+
+            package init(name: String = "", configOperation: Int8 = 0, value: String? = "") {
+                self.name = name
+                self.configOperation = configOperation
+                self.value = value
+            }
 
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 let flexible = version >= 1

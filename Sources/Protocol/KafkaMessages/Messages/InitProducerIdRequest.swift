@@ -22,6 +22,15 @@ package struct InitProducerIdRequest: RequestMessage {
 
     package init() {}
 
+    package init(transactionalId: String? = "", transactionTimeoutMs: Int32 = 0, producerId: Int64 = -1, producerEpoch: Int16 = -1, enable2Pc: Bool = false, keepPreparedTxn: Bool = false) {
+        self.transactionalId = transactionalId
+        self.transactionTimeoutMs = transactionTimeoutMs
+        self.producerId = producerId
+        self.producerEpoch = producerEpoch
+        self.enable2Pc = enable2Pc
+        self.keepPreparedTxn = keepPreparedTxn
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         let flexible = version >= 2
         transactionalId = reader.optionalString(flexible, nullable: true)

@@ -19,6 +19,15 @@ package struct InitProducerIdResponse: ResponseMessage {
 
     package init() {}
 
+    package init(throttleTimeMs: Int32 = 0, errorCode: Int16 = 0, producerId: Int64 = -1, producerEpoch: Int16 = 0, ongoingTxnProducerId: Int64 = -1, ongoingTxnProducerEpoch: Int16 = -1) {
+        self.throttleTimeMs = throttleTimeMs
+        self.errorCode = errorCode
+        self.producerId = producerId
+        self.producerEpoch = producerEpoch
+        self.ongoingTxnProducerId = ongoingTxnProducerId
+        self.ongoingTxnProducerEpoch = ongoingTxnProducerEpoch
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         let flexible = version >= 2
         throttleTimeMs = reader.int32()

@@ -14,6 +14,11 @@ package struct InitializeShareGroupStateRequest: RequestMessage {
 
     package init() {}
 
+    package init(groupId: String = "", topics: [Topics] = []) {
+        self.groupId = groupId
+        self.topics = topics
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         groupId = reader.string(true)
         topics = reader.structs(true, version)
@@ -32,6 +37,11 @@ package struct InitializeShareGroupStateRequest: RequestMessage {
         package var partitions: [Partitions] = []
 
         package init() {}
+
+        package init(topicId: Uuid = .zero, partitions: [Partitions] = []) {
+            self.topicId = topicId
+            self.partitions = partitions
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             topicId = reader.uuid()
@@ -53,6 +63,13 @@ package struct InitializeShareGroupStateRequest: RequestMessage {
             package var coordinatorEpoch: Int32 = -1
 
             package init() {}
+
+            package init(partition: Int32 = 0, stateEpoch: Int32 = 0, startOffset: Int64 = 0, coordinatorEpoch: Int32 = -1) {
+                self.partition = partition
+                self.stateEpoch = stateEpoch
+                self.startOffset = startOffset
+                self.coordinatorEpoch = coordinatorEpoch
+            }
 
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 partition = reader.int32()

@@ -23,6 +23,17 @@ package struct JoinGroupRequest: RequestMessage {
 
     package init() {}
 
+    package init(groupId: String = "", sessionTimeoutMs: Int32 = 0, rebalanceTimeoutMs: Int32 = -1, memberId: String = "", groupInstanceId: String? = nil, protocolType: String = "", protocols: [Protocols] = [], reason: String? = nil) {
+        self.groupId = groupId
+        self.sessionTimeoutMs = sessionTimeoutMs
+        self.rebalanceTimeoutMs = rebalanceTimeoutMs
+        self.memberId = memberId
+        self.groupInstanceId = groupInstanceId
+        self.protocolType = protocolType
+        self.protocols = protocols
+        self.reason = reason
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         let flexible = version >= 6
         groupId = reader.string(flexible)
@@ -67,6 +78,11 @@ package struct JoinGroupRequest: RequestMessage {
         package var metadata: [UInt8] = []
 
         package init() {}
+
+        package init(name: String = "", metadata: [UInt8] = []) {
+            self.name = name
+            self.metadata = metadata
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             let flexible = version >= 6

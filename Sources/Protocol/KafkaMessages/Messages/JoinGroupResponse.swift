@@ -23,6 +23,18 @@ package struct JoinGroupResponse: ResponseMessage {
 
     package init() {}
 
+    package init(throttleTimeMs: Int32 = 0, errorCode: Int16 = 0, generationId: Int32 = -1, protocolType: String? = nil, protocolName: String? = "", leader: String = "", skipAssignment: Bool = false, memberId: String = "", members: [Members] = []) {
+        self.throttleTimeMs = throttleTimeMs
+        self.errorCode = errorCode
+        self.generationId = generationId
+        self.protocolType = protocolType
+        self.protocolName = protocolName
+        self.leader = leader
+        self.skipAssignment = skipAssignment
+        self.memberId = memberId
+        self.members = members
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         let flexible = version >= 6
         if version >= 2 {
@@ -71,6 +83,12 @@ package struct JoinGroupResponse: ResponseMessage {
         package var metadata: [UInt8] = []
 
         package init() {}
+
+        package init(memberId: String = "", groupInstanceId: String? = nil, metadata: [UInt8] = []) {
+            self.memberId = memberId
+            self.groupInstanceId = groupInstanceId
+            self.metadata = metadata
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             let flexible = version >= 6

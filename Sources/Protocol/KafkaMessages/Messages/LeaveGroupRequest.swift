@@ -17,6 +17,12 @@ package struct LeaveGroupRequest: RequestMessage {
 
     package init() {}
 
+    package init(groupId: String = "", memberId: String = "", members: [Members] = []) {
+        self.groupId = groupId
+        self.memberId = memberId
+        self.members = members
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         let flexible = version >= 4
         groupId = reader.string(flexible)
@@ -49,6 +55,12 @@ package struct LeaveGroupRequest: RequestMessage {
         package var reason: String? = nil
 
         package init() {}
+
+        package init(memberId: String = "", groupInstanceId: String? = nil, reason: String? = nil) {
+            self.memberId = memberId
+            self.groupInstanceId = groupInstanceId
+            self.reason = reason
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             let flexible = version >= 4

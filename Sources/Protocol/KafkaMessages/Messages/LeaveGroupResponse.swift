@@ -16,6 +16,12 @@ package struct LeaveGroupResponse: ResponseMessage {
 
     package init() {}
 
+    package init(throttleTimeMs: Int32 = 0, errorCode: Int16 = 0, members: [Members] = []) {
+        self.throttleTimeMs = throttleTimeMs
+        self.errorCode = errorCode
+        self.members = members
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         let flexible = version >= 4
         if version >= 1 {
@@ -47,6 +53,12 @@ package struct LeaveGroupResponse: ResponseMessage {
         package var errorCode: Int16 = 0
 
         package init() {}
+
+        package init(memberId: String = "", groupInstanceId: String? = "", errorCode: Int16 = 0) {
+            self.memberId = memberId
+            self.groupInstanceId = groupInstanceId
+            self.errorCode = errorCode
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             let flexible = version >= 4

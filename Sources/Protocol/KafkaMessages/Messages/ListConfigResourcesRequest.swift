@@ -14,6 +14,10 @@ package struct ListConfigResourcesRequest: RequestMessage {
 
     package init() {}
 
+    package init(resourceTypes: [Int8] = []) {
+        self.resourceTypes = resourceTypes
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         if version >= 1 {
             resourceTypes = reader.int8s(true)

@@ -14,6 +14,12 @@ package struct ListConfigResourcesResponse: ResponseMessage {
 
     package init() {}
 
+    package init(throttleTimeMs: Int32 = 0, errorCode: Int16 = 0, configResources: [ConfigResources] = []) {
+        self.throttleTimeMs = throttleTimeMs
+        self.errorCode = errorCode
+        self.configResources = configResources
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         throttleTimeMs = reader.int32()
         errorCode = reader.int16()
@@ -35,6 +41,11 @@ package struct ListConfigResourcesResponse: ResponseMessage {
         package var resourceType: Int8 = 16
 
         package init() {}
+
+        package init(resourceName: String = "", resourceType: Int8 = 16) {
+            self.resourceName = resourceName
+            self.resourceType = resourceType
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             resourceName = reader.string(true)

@@ -16,6 +16,11 @@ package struct ListGroupsRequest: RequestMessage {
 
     package init() {}
 
+    package init(statesFilter: [String] = [], typesFilter: [String] = []) {
+        self.statesFilter = statesFilter
+        self.typesFilter = typesFilter
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         let flexible = version >= 3
         if version >= 4 {

@@ -15,6 +15,12 @@ package struct ListGroupsResponse: ResponseMessage {
 
     package init() {}
 
+    package init(throttleTimeMs: Int32 = 0, errorCode: Int16 = 0, groups: [Groups] = []) {
+        self.throttleTimeMs = throttleTimeMs
+        self.errorCode = errorCode
+        self.groups = groups
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         let flexible = version >= 3
         if version >= 1 {
@@ -45,6 +51,13 @@ package struct ListGroupsResponse: ResponseMessage {
         package var groupType: String = ""
 
         package init() {}
+
+        package init(groupId: String = "", protocolType: String = "", groupState: String = "", groupType: String = "") {
+            self.groupId = groupId
+            self.protocolType = protocolType
+            self.groupState = groupState
+            self.groupType = groupType
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             let flexible = version >= 3

@@ -18,6 +18,13 @@ package struct ListOffsetsRequest: RequestMessage {
 
     package init() {}
 
+    package init(replicaId: Int32 = 0, isolationLevel: Int8 = 0, topics: [Topics] = [], timeoutMs: Int32 = 0) {
+        self.replicaId = replicaId
+        self.isolationLevel = isolationLevel
+        self.topics = topics
+        self.timeoutMs = timeoutMs
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         let flexible = version >= 6
         replicaId = reader.int32()
@@ -51,6 +58,11 @@ package struct ListOffsetsRequest: RequestMessage {
 
         package init() {}
 
+        package init(name: String = "", partitions: [Partitions] = []) {
+            self.name = name
+            self.partitions = partitions
+        }
+
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             let flexible = version >= 6
             name = reader.string(flexible)
@@ -75,6 +87,13 @@ package struct ListOffsetsRequest: RequestMessage {
             package var readerOffsets: [Int64] = []
 
             package init() {}
+
+            package init(partitionIndex: Int32 = 0, currentLeaderEpoch: Int32 = -1, timestamp: Int64 = 0, readerOffsets: [Int64] = []) {
+                self.partitionIndex = partitionIndex
+                self.currentLeaderEpoch = currentLeaderEpoch
+                self.timestamp = timestamp
+                self.readerOffsets = readerOffsets
+            }
 
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 let flexible = version >= 6

@@ -14,6 +14,11 @@ package struct ListOffsetsResponse: ResponseMessage {
 
     package init() {}
 
+    package init(throttleTimeMs: Int32 = 0, topics: [Topics] = []) {
+        self.throttleTimeMs = throttleTimeMs
+        self.topics = topics
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         let flexible = version >= 6
         if version >= 2 {
@@ -38,6 +43,11 @@ package struct ListOffsetsResponse: ResponseMessage {
         package var partitions: [Partitions] = []
 
         package init() {}
+
+        package init(name: String = "", partitions: [Partitions] = []) {
+            self.name = name
+            self.partitions = partitions
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             let flexible = version >= 6
@@ -65,6 +75,15 @@ package struct ListOffsetsResponse: ResponseMessage {
             package var backlogs: [Backlogs] = []
 
             package init() {}
+
+            package init(partitionIndex: Int32 = 0, errorCode: Int16 = 0, timestamp: Int64 = -1, offset: Int64 = -1, leaderEpoch: Int32 = -1, backlogs: [Backlogs] = []) {
+                self.partitionIndex = partitionIndex
+                self.errorCode = errorCode
+                self.timestamp = timestamp
+                self.offset = offset
+                self.leaderEpoch = leaderEpoch
+                self.backlogs = backlogs
+            }
 
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 let flexible = version >= 6
@@ -115,6 +134,15 @@ package struct ListOffsetsResponse: ResponseMessage {
                 package var firstTimeMs: Int64 = -1
 
                 package init() {}
+
+                package init(readerOffset: Int64 = 0, startOffset: Int64 = 0, endOffset: Int64 = 0, unread: Int64 = 0, isExact: Bool = false, firstTimeMs: Int64 = -1) {
+                    self.readerOffset = readerOffset
+                    self.startOffset = startOffset
+                    self.endOffset = endOffset
+                    self.unread = unread
+                    self.isExact = isExact
+                    self.firstTimeMs = firstTimeMs
+                }
 
                 @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                     readerOffset = reader.int64()

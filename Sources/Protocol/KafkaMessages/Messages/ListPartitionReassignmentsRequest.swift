@@ -14,6 +14,11 @@ package struct ListPartitionReassignmentsRequest: RequestMessage {
 
     package init() {}
 
+    package init(timeoutMs: Int32 = 60000, topics: [Topics]? = nil) {
+        self.timeoutMs = timeoutMs
+        self.topics = topics
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         timeoutMs = reader.int32()
         topics = reader.optionalStructs(true, nullable: true, version)
@@ -32,6 +37,11 @@ package struct ListPartitionReassignmentsRequest: RequestMessage {
         package var partitionIndexes: [Int32] = []
 
         package init() {}
+
+        package init(name: String = "", partitionIndexes: [Int32] = []) {
+            self.name = name
+            self.partitionIndexes = partitionIndexes
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             name = reader.string(true)

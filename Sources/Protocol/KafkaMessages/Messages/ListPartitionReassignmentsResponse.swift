@@ -15,6 +15,13 @@ package struct ListPartitionReassignmentsResponse: ResponseMessage {
 
     package init() {}
 
+    package init(throttleTimeMs: Int32 = 0, errorCode: Int16 = 0, errorMessage: String? = "", topics: [Topics] = []) {
+        self.throttleTimeMs = throttleTimeMs
+        self.errorCode = errorCode
+        self.errorMessage = errorMessage
+        self.topics = topics
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         throttleTimeMs = reader.int32()
         errorCode = reader.int16()
@@ -38,6 +45,11 @@ package struct ListPartitionReassignmentsResponse: ResponseMessage {
 
         package init() {}
 
+        package init(name: String = "", partitions: [Partitions] = []) {
+            self.name = name
+            self.partitions = partitions
+        }
+
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             name = reader.string(true)
             partitions = reader.structs(true, version)
@@ -58,6 +70,13 @@ package struct ListPartitionReassignmentsResponse: ResponseMessage {
             package var removingReplicas: [Int32] = []
 
             package init() {}
+
+            package init(partitionIndex: Int32 = 0, replicas: [Int32] = [], addingReplicas: [Int32] = [], removingReplicas: [Int32] = []) {
+                self.partitionIndex = partitionIndex
+                self.replicas = replicas
+                self.addingReplicas = addingReplicas
+                self.removingReplicas = removingReplicas
+            }
 
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 partitionIndex = reader.int32()

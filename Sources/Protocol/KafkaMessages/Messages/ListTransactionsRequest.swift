@@ -19,6 +19,14 @@ package struct ListTransactionsRequest: RequestMessage {
 
     package init() {}
 
+    package init(stateFilters: [String] = [], producerIdFilters: [Int64] = [], durationFilter: Int64 = -1, transactionalIdPattern: String? = nil, endingIn: [Int32] = []) {
+        self.stateFilters = stateFilters
+        self.producerIdFilters = producerIdFilters
+        self.durationFilter = durationFilter
+        self.transactionalIdPattern = transactionalIdPattern
+        self.endingIn = endingIn
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         stateFilters = reader.strings(true)
         producerIdFilters = reader.int64s(true)

@@ -15,6 +15,13 @@ package struct ListTransactionsResponse: ResponseMessage {
 
     package init() {}
 
+    package init(throttleTimeMs: Int32 = 0, errorCode: Int16 = 0, unknownStateFilters: [String] = [], transactionStates: [TransactionStates] = []) {
+        self.throttleTimeMs = throttleTimeMs
+        self.errorCode = errorCode
+        self.unknownStateFilters = unknownStateFilters
+        self.transactionStates = transactionStates
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         throttleTimeMs = reader.int32()
         errorCode = reader.int16()
@@ -39,6 +46,13 @@ package struct ListTransactionsResponse: ResponseMessage {
         package var preparedTimeMs: Int64 = -1
 
         package init() {}
+
+        package init(transactionalId: String = "", producerId: Int64 = 0, transactionState: String = "", preparedTimeMs: Int64 = -1) {
+            self.transactionalId = transactionalId
+            self.producerId = producerId
+            self.transactionState = transactionState
+            self.preparedTimeMs = preparedTimeMs
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             transactionalId = reader.string(true)

@@ -16,6 +16,13 @@ package struct LocateNodesRequest: RequestMessage {
 
     package init() {}
 
+    package init(clusterId: String = "", nodeId: Int32 = 0, host: String = "", port: UInt16 = 0) {
+        self.clusterId = clusterId
+        self.nodeId = nodeId
+        self.host = host
+        self.port = port
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         clusterId = reader.string(true)
         nodeId = reader.int32()

@@ -14,6 +14,12 @@ package struct LocateNodesResponse: ResponseMessage {
 
     package init() {}
 
+    package init(errorCode: Int16 = 0, nodeId: Int32 = 0, nodes: [Nodes] = []) {
+        self.errorCode = errorCode
+        self.nodeId = nodeId
+        self.nodes = nodes
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         errorCode = reader.int16()
         nodeId = reader.int32()
@@ -35,6 +41,12 @@ package struct LocateNodesResponse: ResponseMessage {
         package var port: UInt16 = 0
 
         package init() {}
+
+        package init(nodeId: Int32 = 0, host: String = "", port: UInt16 = 0) {
+            self.nodeId = nodeId
+            self.host = host
+            self.port = port
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             nodeId = reader.int32()

@@ -28,6 +28,25 @@ package struct LookUpKeysRequest: RequestMessage {
 
     package init() {}
 
+    package init(topic: String = "", partitions: [Int32] = [], timeoutMs: Int32 = 0, keys: [Keys] = [], field: String = "", term: [UInt8] = [], from: [UInt8] = [], limit: Int32 = 0, listsLongKeys: Bool = false, moreTerms: [MoreTerms] = [], changesFrom: Int64 = -1, changesTo: Int64 = -1, snapshotOffset: Int64 = -1, countsUndecodable: Bool = false, followerOffset: Int64 = -1, seesAllWrites: Bool = false) {
+        self.topic = topic
+        self.partitions = partitions
+        self.timeoutMs = timeoutMs
+        self.keys = keys
+        self.field = field
+        self.term = term
+        self.from = from
+        self.limit = limit
+        self.listsLongKeys = listsLongKeys
+        self.moreTerms = moreTerms
+        self.changesFrom = changesFrom
+        self.changesTo = changesTo
+        self.snapshotOffset = snapshotOffset
+        self.countsUndecodable = countsUndecodable
+        self.followerOffset = followerOffset
+        self.seesAllWrites = seesAllWrites
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         topic = reader.string(true)
         partitions = reader.int32s(true)
@@ -114,6 +133,13 @@ package struct LookUpKeysRequest: RequestMessage {
 
         package init() {}
 
+        package init(key: [UInt8] = [], identity: [UInt8] = [], spellings: [Spellings] = [], termIndex: Int32 = 0) {
+            self.key = key
+            self.identity = identity
+            self.spellings = spellings
+            self.termIndex = termIndex
+        }
+
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             key = reader.bytes(true)
             var tags = reader.tags()
@@ -153,6 +179,10 @@ package struct LookUpKeysRequest: RequestMessage {
 
             package init() {}
 
+            package init(key: [UInt8] = []) {
+                self.key = key
+            }
+
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 key = reader.bytes(true)
                 reader.skipTags(true)
@@ -170,6 +200,10 @@ package struct LookUpKeysRequest: RequestMessage {
         package var term: [UInt8] = []
 
         package init() {}
+
+        package init(term: [UInt8] = []) {
+            self.term = term
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             term = reader.bytes(true)

@@ -26,6 +26,24 @@ package struct LookUpKeysResponse: ResponseMessage {
 
     package init() {}
 
+    package init(throttleTimeMs: Int32 = 0, errorCode: Int16 = 0, errorMessage: String? = nil, partitionCount: Int32 = 0, partitions: [Partitions] = [], keys: [Keys] = [], answeredKeys: Int32 = 0, hits: [Hits] = [], knowsSpellings: Bool = false, hasSchemaKeys: Bool = false, listedTerms: Int32 = 0, nextChange: Int64 = -1, isRebuiltAfterMoves: Bool = false, undecodableCount: Int32 = 0, keyLayout: [UInt8] = []) {
+        self.throttleTimeMs = throttleTimeMs
+        self.errorCode = errorCode
+        self.errorMessage = errorMessage
+        self.partitionCount = partitionCount
+        self.partitions = partitions
+        self.keys = keys
+        self.answeredKeys = answeredKeys
+        self.hits = hits
+        self.knowsSpellings = knowsSpellings
+        self.hasSchemaKeys = hasSchemaKeys
+        self.listedTerms = listedTerms
+        self.nextChange = nextChange
+        self.isRebuiltAfterMoves = isRebuiltAfterMoves
+        self.undecodableCount = undecodableCount
+        self.keyLayout = keyLayout
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         throttleTimeMs = reader.int32()
         errorCode = reader.int16()
@@ -106,6 +124,13 @@ package struct LookUpKeysResponse: ResponseMessage {
 
         package init() {}
 
+        package init(index: Int32 = 0, startOffset: Int64 = 0, nextOffset: Int64 = 0, endOffset: Int64 = 0) {
+            self.index = index
+            self.startOffset = startOffset
+            self.nextOffset = nextOffset
+            self.endOffset = endOffset
+        }
+
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             index = reader.int32()
             startOffset = reader.int64()
@@ -129,6 +154,11 @@ package struct LookUpKeysResponse: ResponseMessage {
         package var termIndex: Int32 = 0
 
         package init() {}
+
+        package init(key: [UInt8] = [], termIndex: Int32 = 0) {
+            self.key = key
+            self.termIndex = termIndex
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             key = reader.bytes(true)
@@ -166,6 +196,19 @@ package struct LookUpKeysResponse: ResponseMessage {
         package var isAmbiguous: Bool = false
 
         package init() {}
+
+        package init(keyIndex: Int32 = 0, partition: Int32 = 0, offset: Int64 = 0, timestamp: Int64 = 0, hasTerm: Bool = false, body: [UInt8] = [], key: [UInt8]? = nil, identity: [UInt8] = [], isReplaced: Bool = false, isAmbiguous: Bool = false) {
+            self.keyIndex = keyIndex
+            self.partition = partition
+            self.offset = offset
+            self.timestamp = timestamp
+            self.hasTerm = hasTerm
+            self.body = body
+            self.key = key
+            self.identity = identity
+            self.isReplaced = isReplaced
+            self.isAmbiguous = isAmbiguous
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             keyIndex = reader.int32()

@@ -21,6 +21,14 @@ package struct MetadataRequest: RequestMessage {
 
     package init() {}
 
+    package init(topics: [Topics]? = [], allowAutoTopicCreation: Bool = true, includeClusterAuthorizedOperations: Bool = false, includeTopicAuthorizedOperations: Bool = false, includeLossCounts: Bool = false) {
+        self.topics = topics
+        self.allowAutoTopicCreation = allowAutoTopicCreation
+        self.includeClusterAuthorizedOperations = includeClusterAuthorizedOperations
+        self.includeTopicAuthorizedOperations = includeTopicAuthorizedOperations
+        self.includeLossCounts = includeLossCounts
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         let flexible = version >= 9
         topics = reader.optionalStructs(flexible, nullable: version >= 1, version)
@@ -73,6 +81,11 @@ package struct MetadataRequest: RequestMessage {
         package var name: String? = ""
 
         package init() {}
+
+        package init(topicId: Uuid = .zero, name: String? = "") {
+            self.topicId = topicId
+            self.name = name
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             let flexible = version >= 9

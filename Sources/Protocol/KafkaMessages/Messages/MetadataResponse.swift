@@ -23,6 +23,16 @@ package struct MetadataResponse: ResponseMessage {
 
     package init() {}
 
+    package init(throttleTimeMs: Int32 = 0, brokers: [Brokers] = [], clusterId: String? = nil, controllerId: Int32 = -1, topics: [Topics] = [], clusterAuthorizedOperations: Int32 = -2147483648, errorCode: Int16 = 0) {
+        self.throttleTimeMs = throttleTimeMs
+        self.brokers = brokers
+        self.clusterId = clusterId
+        self.controllerId = controllerId
+        self.topics = topics
+        self.clusterAuthorizedOperations = clusterAuthorizedOperations
+        self.errorCode = errorCode
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         let flexible = version >= 9
         if version >= 3 {
@@ -77,6 +87,13 @@ package struct MetadataResponse: ResponseMessage {
 
         package init() {}
 
+        package init(nodeId: Int32 = 0, host: String = "", port: Int32 = 0, rack: String? = nil) {
+            self.nodeId = nodeId
+            self.host = host
+            self.port = port
+            self.rack = rack
+        }
+
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             let flexible = version >= 9
             nodeId = reader.int32()
@@ -123,6 +140,20 @@ package struct MetadataResponse: ResponseMessage {
         package var hidesMovedKeys: Bool = false
 
         package init() {}
+
+        package init(errorCode: Int16 = 0, name: String? = "", topicId: Uuid = .zero, isInternal: Bool = false, partitions: [Partitions] = [], topicAuthorizedOperations: Int32 = -2147483648, isMerged: Bool = false, isMergeInput: Bool = false, isRescaled: Bool = false, partitioner: String = "", hidesMovedKeys: Bool = false) {
+            self.errorCode = errorCode
+            self.name = name
+            self.topicId = topicId
+            self.isInternal = isInternal
+            self.partitions = partitions
+            self.topicAuthorizedOperations = topicAuthorizedOperations
+            self.isMerged = isMerged
+            self.isMergeInput = isMergeInput
+            self.isRescaled = isRescaled
+            self.partitioner = partitioner
+            self.hidesMovedKeys = hidesMovedKeys
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             let flexible = version >= 9
@@ -214,6 +245,18 @@ package struct MetadataResponse: ResponseMessage {
             package var copiedEnd: Int64 = 0
 
             package init() {}
+
+            package init(errorCode: Int16 = 0, partitionIndex: Int32 = 0, leaderId: Int32 = 0, leaderEpoch: Int32 = -1, replicaNodes: [Int32] = [], isrNodes: [Int32] = [], offlineReplicas: [Int32] = [], lossCount: Int32 = 0, copiedEnd: Int64 = 0) {
+                self.errorCode = errorCode
+                self.partitionIndex = partitionIndex
+                self.leaderId = leaderId
+                self.leaderEpoch = leaderEpoch
+                self.replicaNodes = replicaNodes
+                self.isrNodes = isrNodes
+                self.offlineReplicas = offlineReplicas
+                self.lossCount = lossCount
+                self.copiedEnd = copiedEnd
+            }
 
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 let flexible = version >= 9

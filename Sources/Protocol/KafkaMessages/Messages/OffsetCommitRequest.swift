@@ -20,6 +20,15 @@ package struct OffsetCommitRequest: RequestMessage {
 
     package init() {}
 
+    package init(groupId: String = "", generationIdOrMemberEpoch: Int32 = -1, memberId: String = "", groupInstanceId: String? = nil, retentionTimeMs: Int64 = -1, topics: [Topics] = []) {
+        self.groupId = groupId
+        self.generationIdOrMemberEpoch = generationIdOrMemberEpoch
+        self.memberId = memberId
+        self.groupInstanceId = groupInstanceId
+        self.retentionTimeMs = retentionTimeMs
+        self.topics = topics
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         let flexible = version >= 8
         groupId = reader.string(flexible)
@@ -60,6 +69,12 @@ package struct OffsetCommitRequest: RequestMessage {
 
         package init() {}
 
+        package init(name: String = "", topicId: Uuid = .zero, partitions: [Partitions] = []) {
+            self.name = name
+            self.topicId = topicId
+            self.partitions = partitions
+        }
+
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             let flexible = version >= 8
             if version <= 9 {
@@ -93,6 +108,13 @@ package struct OffsetCommitRequest: RequestMessage {
             package var committedMetadata: String? = ""
 
             package init() {}
+
+            package init(partitionIndex: Int32 = 0, committedOffset: Int64 = 0, committedLeaderEpoch: Int32 = -1, committedMetadata: String? = "") {
+                self.partitionIndex = partitionIndex
+                self.committedOffset = committedOffset
+                self.committedLeaderEpoch = committedLeaderEpoch
+                self.committedMetadata = committedMetadata
+            }
 
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 let flexible = version >= 8

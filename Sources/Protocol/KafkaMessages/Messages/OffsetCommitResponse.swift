@@ -14,6 +14,11 @@ package struct OffsetCommitResponse: ResponseMessage {
 
     package init() {}
 
+    package init(throttleTimeMs: Int32 = 0, topics: [Topics] = []) {
+        self.throttleTimeMs = throttleTimeMs
+        self.topics = topics
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         let flexible = version >= 8
         if version >= 3 {
@@ -41,6 +46,12 @@ package struct OffsetCommitResponse: ResponseMessage {
         package var partitions: [Partitions] = []
 
         package init() {}
+
+        package init(name: String = "", topicId: Uuid = .zero, partitions: [Partitions] = []) {
+            self.name = name
+            self.topicId = topicId
+            self.partitions = partitions
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             let flexible = version >= 8
@@ -72,6 +83,11 @@ package struct OffsetCommitResponse: ResponseMessage {
             package var errorCode: Int16 = 0
 
             package init() {}
+
+            package init(partitionIndex: Int32 = 0, errorCode: Int16 = 0) {
+                self.partitionIndex = partitionIndex
+                self.errorCode = errorCode
+            }
 
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 let flexible = version >= 8

@@ -14,6 +14,11 @@ package struct OffsetDeleteRequest: RequestMessage {
 
     package init() {}
 
+    package init(groupId: String = "", topics: [Topics] = []) {
+        self.groupId = groupId
+        self.topics = topics
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         groupId = reader.string(false)
         topics = reader.structs(false, version)
@@ -31,6 +36,11 @@ package struct OffsetDeleteRequest: RequestMessage {
 
         package init() {}
 
+        package init(name: String = "", partitions: [Partitions] = []) {
+            self.name = name
+            self.partitions = partitions
+        }
+
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             name = reader.string(false)
             partitions = reader.structs(false, version)
@@ -46,6 +56,10 @@ package struct OffsetDeleteRequest: RequestMessage {
             package var partitionIndex: Int32 = 0
 
             package init() {}
+
+            package init(partitionIndex: Int32 = 0) {
+                self.partitionIndex = partitionIndex
+            }
 
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 partitionIndex = reader.int32()

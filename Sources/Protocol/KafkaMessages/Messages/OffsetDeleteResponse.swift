@@ -14,6 +14,12 @@ package struct OffsetDeleteResponse: ResponseMessage {
 
     package init() {}
 
+    package init(errorCode: Int16 = 0, throttleTimeMs: Int32 = 0, topics: [Topics] = []) {
+        self.errorCode = errorCode
+        self.throttleTimeMs = throttleTimeMs
+        self.topics = topics
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         errorCode = reader.int16()
         throttleTimeMs = reader.int32()
@@ -33,6 +39,11 @@ package struct OffsetDeleteResponse: ResponseMessage {
 
         package init() {}
 
+        package init(name: String = "", partitions: [Partitions] = []) {
+            self.name = name
+            self.partitions = partitions
+        }
+
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             name = reader.string(false)
             partitions = reader.structs(false, version)
@@ -49,6 +60,11 @@ package struct OffsetDeleteResponse: ResponseMessage {
             package var errorCode: Int16 = 0
 
             package init() {}
+
+            package init(partitionIndex: Int32 = 0, errorCode: Int16 = 0) {
+                self.partitionIndex = partitionIndex
+                self.errorCode = errorCode
+            }
 
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 partitionIndex = reader.int32()

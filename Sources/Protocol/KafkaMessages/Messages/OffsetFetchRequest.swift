@@ -20,6 +20,13 @@ package struct OffsetFetchRequest: RequestMessage {
 
     package init() {}
 
+    package init(groupId: String = "", topics: [Topics]? = [], groups: [Groups] = [], requireStable: Bool = false) {
+        self.groupId = groupId
+        self.topics = topics
+        self.groups = groups
+        self.requireStable = requireStable
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         let flexible = version >= 6
         if version <= 7 {
@@ -57,6 +64,11 @@ package struct OffsetFetchRequest: RequestMessage {
 
         package init() {}
 
+        package init(name: String = "", partitionIndexes: [Int32] = []) {
+            self.name = name
+            self.partitionIndexes = partitionIndexes
+        }
+
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             let flexible = version >= 6
             name = reader.string(flexible)
@@ -82,6 +94,13 @@ package struct OffsetFetchRequest: RequestMessage {
         package var topics: [Topics]? = []
 
         package init() {}
+
+        package init(groupId: String = "", memberId: String? = nil, memberEpoch: Int32 = -1, topics: [Topics]? = []) {
+            self.groupId = groupId
+            self.memberId = memberId
+            self.memberEpoch = memberEpoch
+            self.topics = topics
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             groupId = reader.string(true)
@@ -112,6 +131,12 @@ package struct OffsetFetchRequest: RequestMessage {
             package var partitionIndexes: [Int32] = []
 
             package init() {}
+
+            package init(name: String = "", topicId: Uuid = .zero, partitionIndexes: [Int32] = []) {
+                self.name = name
+                self.topicId = topicId
+                self.partitionIndexes = partitionIndexes
+            }
 
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 if version <= 9 {

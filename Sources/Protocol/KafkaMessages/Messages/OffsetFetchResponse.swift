@@ -19,6 +19,13 @@ package struct OffsetFetchResponse: ResponseMessage {
 
     package init() {}
 
+    package init(throttleTimeMs: Int32 = 0, topics: [Topics] = [], errorCode: Int16 = 0, groups: [Groups] = []) {
+        self.throttleTimeMs = throttleTimeMs
+        self.topics = topics
+        self.errorCode = errorCode
+        self.groups = groups
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         let flexible = version >= 6
         if version >= 3 {
@@ -60,6 +67,11 @@ package struct OffsetFetchResponse: ResponseMessage {
 
         package init() {}
 
+        package init(name: String = "", partitions: [Partitions] = []) {
+            self.name = name
+            self.partitions = partitions
+        }
+
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             let flexible = version >= 6
             name = reader.string(flexible)
@@ -84,6 +96,14 @@ package struct OffsetFetchResponse: ResponseMessage {
             package var errorCode: Int16 = 0
 
             package init() {}
+
+            package init(partitionIndex: Int32 = 0, committedOffset: Int64 = 0, committedLeaderEpoch: Int32 = -1, metadata: String? = "", errorCode: Int16 = 0) {
+                self.partitionIndex = partitionIndex
+                self.committedOffset = committedOffset
+                self.committedLeaderEpoch = committedLeaderEpoch
+                self.metadata = metadata
+                self.errorCode = errorCode
+            }
 
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 let flexible = version >= 6
@@ -119,6 +139,12 @@ package struct OffsetFetchResponse: ResponseMessage {
 
         package init() {}
 
+        package init(groupId: String = "", topics: [Topics] = [], errorCode: Int16 = 0) {
+            self.groupId = groupId
+            self.topics = topics
+            self.errorCode = errorCode
+        }
+
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             groupId = reader.string(true)
             topics = reader.structs(true, version)
@@ -142,6 +168,12 @@ package struct OffsetFetchResponse: ResponseMessage {
             package var partitions: [Partitions] = []
 
             package init() {}
+
+            package init(name: String = "", topicId: Uuid = .zero, partitions: [Partitions] = []) {
+                self.name = name
+                self.topicId = topicId
+                self.partitions = partitions
+            }
 
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 if version <= 9 {
@@ -174,6 +206,14 @@ package struct OffsetFetchResponse: ResponseMessage {
                 package var errorCode: Int16 = 0
 
                 package init() {}
+
+                package init(partitionIndex: Int32 = 0, committedOffset: Int64 = 0, committedLeaderEpoch: Int32 = -1, metadata: String? = "", errorCode: Int16 = 0) {
+                    self.partitionIndex = partitionIndex
+                    self.committedOffset = committedOffset
+                    self.committedLeaderEpoch = committedLeaderEpoch
+                    self.metadata = metadata
+                    self.errorCode = errorCode
+                }
 
                 @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                     partitionIndex = reader.int32()

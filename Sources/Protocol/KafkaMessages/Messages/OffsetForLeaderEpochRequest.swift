@@ -15,6 +15,11 @@ package struct OffsetForLeaderEpochRequest: RequestMessage {
 
     package init() {}
 
+    package init(replicaId: Int32 = -2, topics: [Topics] = []) {
+        self.replicaId = replicaId
+        self.topics = topics
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         let flexible = version >= 4
         if version >= 3 {
@@ -39,6 +44,11 @@ package struct OffsetForLeaderEpochRequest: RequestMessage {
         package var partitions: [Partitions] = []
 
         package init() {}
+
+        package init(topic: String = "", partitions: [Partitions] = []) {
+            self.topic = topic
+            self.partitions = partitions
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             let flexible = version >= 4
@@ -67,6 +77,15 @@ package struct OffsetForLeaderEpochRequest: RequestMessage {
             package var logEpochs: [EpochStart] = []
 
             package init() {}
+
+            package init(partition: Int32 = 0, currentLeaderEpoch: Int32 = -1, leaderEpoch: Int32 = 0, readerOffset: Int64 = -1, lossCount: Int32 = 0, logEpochs: [EpochStart] = []) {
+                self.partition = partition
+                self.currentLeaderEpoch = currentLeaderEpoch
+                self.leaderEpoch = leaderEpoch
+                self.readerOffset = readerOffset
+                self.lossCount = lossCount
+                self.logEpochs = logEpochs
+            }
 
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 let flexible = version >= 4

@@ -13,6 +13,11 @@ package struct OffsetForLeaderEpochResponse: ResponseMessage {
 
     package init() {}
 
+    package init(throttleTimeMs: Int32 = 0, topics: [Topics] = []) {
+        self.throttleTimeMs = throttleTimeMs
+        self.topics = topics
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         let flexible = version >= 4
         throttleTimeMs = reader.int32()
@@ -33,6 +38,11 @@ package struct OffsetForLeaderEpochResponse: ResponseMessage {
         package var partitions: [Partitions] = []
 
         package init() {}
+
+        package init(topic: String = "", partitions: [Partitions] = []) {
+            self.topic = topic
+            self.partitions = partitions
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             let flexible = version >= 4
@@ -56,6 +66,13 @@ package struct OffsetForLeaderEpochResponse: ResponseMessage {
             package var endOffset: Int64 = -1
 
             package init() {}
+
+            package init(errorCode: Int16 = 0, partition: Int32 = 0, leaderEpoch: Int32 = -1, endOffset: Int64 = -1) {
+                self.errorCode = errorCode
+                self.partition = partition
+                self.leaderEpoch = leaderEpoch
+                self.endOffset = endOffset
+            }
 
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 let flexible = version >= 4

@@ -15,6 +15,12 @@ package struct PrepareTxnRequest: RequestMessage {
 
     package init() {}
 
+    package init(transactionalId: String = "", producerId: Int64 = 0, producerEpoch: Int16 = 0) {
+        self.transactionalId = transactionalId
+        self.producerId = producerId
+        self.producerEpoch = producerEpoch
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         transactionalId = reader.string(true)
         producerId = reader.int64()

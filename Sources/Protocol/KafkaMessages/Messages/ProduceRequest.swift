@@ -16,6 +16,13 @@ package struct ProduceRequest: RequestMessage {
 
     package init() {}
 
+    package init(transactionalId: String? = nil, acks: Int16 = 0, timeoutMs: Int32 = 0, topicData: [TopicData] = []) {
+        self.transactionalId = transactionalId
+        self.acks = acks
+        self.timeoutMs = timeoutMs
+        self.topicData = topicData
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         let flexible = version >= 9
         transactionalId = reader.optionalString(flexible, nullable: true)
@@ -43,6 +50,12 @@ package struct ProduceRequest: RequestMessage {
         package var partitionData: [PartitionData] = []
 
         package init() {}
+
+        package init(name: String = "", topicId: Uuid = .zero, partitionData: [PartitionData] = []) {
+            self.name = name
+            self.topicId = topicId
+            self.partitionData = partitionData
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             let flexible = version >= 9
@@ -76,6 +89,12 @@ package struct ProduceRequest: RequestMessage {
             package var readAt: Int64 = -1
 
             package init() {}
+
+            package init(index: Int32 = 0, records: Records = .empty, readAt: Int64 = -1) {
+                self.index = index
+                self.records = records
+                self.readAt = readAt
+            }
 
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 let flexible = version >= 9

@@ -15,6 +15,12 @@ package struct ProduceResponse: ResponseMessage {
 
     package init() {}
 
+    package init(responses: [Responses] = [], throttleTimeMs: Int32 = 0, nodeEndpoints: [NodeEndpoints] = []) {
+        self.responses = responses
+        self.throttleTimeMs = throttleTimeMs
+        self.nodeEndpoints = nodeEndpoints
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         let flexible = version >= 9
         responses = reader.structs(flexible, version)
@@ -53,6 +59,12 @@ package struct ProduceResponse: ResponseMessage {
         package var partitionResponses: [PartitionResponses] = []
 
         package init() {}
+
+        package init(name: String = "", topicId: Uuid = .zero, partitionResponses: [PartitionResponses] = []) {
+            self.name = name
+            self.topicId = topicId
+            self.partitionResponses = partitionResponses
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             let flexible = version >= 9
@@ -94,6 +106,17 @@ package struct ProduceResponse: ResponseMessage {
             package var currentLeader: CurrentLeader = CurrentLeader()
 
             package init() {}
+
+            package init(index: Int32 = 0, errorCode: Int16 = 0, baseOffset: Int64 = 0, logAppendTimeMs: Int64 = -1, logStartOffset: Int64 = -1, recordErrors: [RecordErrors] = [], errorMessage: String? = nil, currentLeader: CurrentLeader = CurrentLeader()) {
+                self.index = index
+                self.errorCode = errorCode
+                self.baseOffset = baseOffset
+                self.logAppendTimeMs = logAppendTimeMs
+                self.logStartOffset = logStartOffset
+                self.recordErrors = recordErrors
+                self.errorMessage = errorMessage
+                self.currentLeader = currentLeader
+            }
 
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 let flexible = version >= 9
@@ -149,6 +172,11 @@ package struct ProduceResponse: ResponseMessage {
 
                 package init() {}
 
+                package init(batchIndex: Int32 = 0, batchIndexErrorMessage: String? = nil) {
+                    self.batchIndex = batchIndex
+                    self.batchIndexErrorMessage = batchIndexErrorMessage
+                }
+
                 @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                     let flexible = version >= 9
                     batchIndex = reader.int32()
@@ -170,6 +198,11 @@ package struct ProduceResponse: ResponseMessage {
                 package var leaderEpoch: Int32 = -1
 
                 package init() {}
+
+                package init(leaderId: Int32 = -1, leaderEpoch: Int32 = -1) {
+                    self.leaderId = leaderId
+                    self.leaderEpoch = leaderEpoch
+                }
 
                 @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                     leaderId = reader.int32()
@@ -196,6 +229,13 @@ package struct ProduceResponse: ResponseMessage {
         package var rack: String? = nil
 
         package init() {}
+
+        package init(nodeId: Int32 = 0, host: String = "", port: Int32 = 0, rack: String? = nil) {
+            self.nodeId = nodeId
+            self.host = host
+            self.port = port
+            self.rack = rack
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             nodeId = reader.int32()

@@ -17,6 +17,14 @@ package struct PushTelemetryRequest: RequestMessage {
 
     package init() {}
 
+    package init(clientInstanceId: Uuid = .zero, subscriptionId: Int32 = 0, terminating: Bool = false, compressionType: Int8 = 0, metrics: [UInt8] = []) {
+        self.clientInstanceId = clientInstanceId
+        self.subscriptionId = subscriptionId
+        self.terminating = terminating
+        self.compressionType = compressionType
+        self.metrics = metrics
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         clientInstanceId = reader.uuid()
         subscriptionId = reader.int32()

@@ -12,6 +12,10 @@ package struct ReadShareGroupStateResponse: ResponseMessage {
 
     package init() {}
 
+    package init(results: [Results] = []) {
+        self.results = results
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         results = reader.structs(true, version)
         reader.skipTags(true)
@@ -28,6 +32,11 @@ package struct ReadShareGroupStateResponse: ResponseMessage {
         package var partitions: [Partitions] = []
 
         package init() {}
+
+        package init(topicId: Uuid = .zero, partitions: [Partitions] = []) {
+            self.topicId = topicId
+            self.partitions = partitions
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             topicId = reader.uuid()
@@ -53,6 +62,17 @@ package struct ReadShareGroupStateResponse: ResponseMessage {
             package var lossCount: Int32 = -1
 
             package init() {}
+
+            package init(partition: Int32 = 0, errorCode: Int16 = 0, errorMessage: String? = nil, stateEpoch: Int32 = 0, startOffset: Int64 = 0, stateBatches: [StateBatches] = [], logEpochs: [EpochStart] = [], lossCount: Int32 = -1) {
+                self.partition = partition
+                self.errorCode = errorCode
+                self.errorMessage = errorMessage
+                self.stateEpoch = stateEpoch
+                self.startOffset = startOffset
+                self.stateBatches = stateBatches
+                self.logEpochs = logEpochs
+                self.lossCount = lossCount
+            }
 
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 partition = reader.int32()
@@ -99,6 +119,13 @@ package struct ReadShareGroupStateResponse: ResponseMessage {
                 package var deliveryCount: Int16 = 0
 
                 package init() {}
+
+                package init(firstOffset: Int64 = 0, lastOffset: Int64 = 0, deliveryState: Int8 = 0, deliveryCount: Int16 = 0) {
+                    self.firstOffset = firstOffset
+                    self.lastOffset = lastOffset
+                    self.deliveryState = deliveryState
+                    self.deliveryCount = deliveryCount
+                }
 
                 @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                     firstOffset = reader.int64()

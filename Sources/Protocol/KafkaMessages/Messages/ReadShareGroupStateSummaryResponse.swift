@@ -12,6 +12,10 @@ package struct ReadShareGroupStateSummaryResponse: ResponseMessage {
 
     package init() {}
 
+    package init(results: [Results] = []) {
+        self.results = results
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         results = reader.structs(true, version)
         reader.skipTags(true)
@@ -28,6 +32,11 @@ package struct ReadShareGroupStateSummaryResponse: ResponseMessage {
         package var partitions: [Partitions] = []
 
         package init() {}
+
+        package init(topicId: Uuid = .zero, partitions: [Partitions] = []) {
+            self.topicId = topicId
+            self.partitions = partitions
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             topicId = reader.uuid()
@@ -53,6 +62,16 @@ package struct ReadShareGroupStateSummaryResponse: ResponseMessage {
             package var deliveryCompleteCount: Int32 = -1
 
             package init() {}
+
+            package init(partition: Int32 = 0, errorCode: Int16 = 0, errorMessage: String? = nil, stateEpoch: Int32 = 0, leaderEpoch: Int32 = 0, startOffset: Int64 = 0, deliveryCompleteCount: Int32 = -1) {
+                self.partition = partition
+                self.errorCode = errorCode
+                self.errorMessage = errorMessage
+                self.stateEpoch = stateEpoch
+                self.leaderEpoch = leaderEpoch
+                self.startOffset = startOffset
+                self.deliveryCompleteCount = deliveryCompleteCount
+            }
 
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 partition = reader.int32()

@@ -16,6 +16,13 @@ package struct ReadSourceRequest: RequestMessage {
 
     package init() {}
 
+    package init(topicId: Uuid = .zero, firstEpoch: Int32 = -1, maxWaitMs: Int32 = 0, partitions: [Partitions] = []) {
+        self.topicId = topicId
+        self.firstEpoch = firstEpoch
+        self.maxWaitMs = maxWaitMs
+        self.partitions = partitions
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         topicId = reader.uuid()
         firstEpoch = reader.int32()
@@ -41,6 +48,14 @@ package struct ReadSourceRequest: RequestMessage {
         package var rowBytes: Int32 = 0
 
         package init() {}
+
+        package init(index: Int32 = 0, leaderEpoch: Int32 = 0, offset: Int64 = 0, committedEnd: Int64 = 0, rowBytes: Int32 = 0) {
+            self.index = index
+            self.leaderEpoch = leaderEpoch
+            self.offset = offset
+            self.committedEnd = committedEnd
+            self.rowBytes = rowBytes
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             index = reader.int32()

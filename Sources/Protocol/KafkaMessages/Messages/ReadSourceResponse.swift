@@ -13,6 +13,11 @@ package struct ReadSourceResponse: ResponseMessage {
 
     package init() {}
 
+    package init(errorCode: Int16 = 0, partitions: [Partitions] = []) {
+        self.errorCode = errorCode
+        self.partitions = partitions
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         errorCode = reader.int16()
         partitions = reader.structs(true, version)
@@ -40,6 +45,20 @@ package struct ReadSourceResponse: ResponseMessage {
         package var batches: [UInt8] = []
 
         package init() {}
+
+        package init(errorCode: Int16 = 0, problem: String? = nil, startOffset: Int64 = 0, stableEnd: Int64 = 0, purgeEnd: Int64 = 0, purgeDigest: Int64 = 0, round: Int64 = 0, isQuiet: Bool = false, isSettled: Bool = false, nextOffset: Int64 = 0, batches: [UInt8] = []) {
+            self.errorCode = errorCode
+            self.problem = problem
+            self.startOffset = startOffset
+            self.stableEnd = stableEnd
+            self.purgeEnd = purgeEnd
+            self.purgeDigest = purgeDigest
+            self.round = round
+            self.isQuiet = isQuiet
+            self.isSettled = isSettled
+            self.nextOffset = nextOffset
+            self.batches = batches
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             errorCode = reader.int16()

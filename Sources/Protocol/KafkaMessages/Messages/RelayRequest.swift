@@ -21,6 +21,18 @@ package struct RelayRequest: RequestMessage {
 
     package init() {}
 
+    package init(sequence: Int64 = 0, client: Client? = nil, maxRecordBytes: Int32 = 0, wantsPlainBytes: Bool = false, frame: RelayedFrame = RelayedFrame(), epoch: Int32 = -1, isBundle: Bool = false, prober: Int32 = -1, unreachable: [Int32] = []) {
+        self.sequence = sequence
+        self.client = client
+        self.maxRecordBytes = maxRecordBytes
+        self.wantsPlainBytes = wantsPlainBytes
+        self.frame = frame
+        self.epoch = epoch
+        self.isBundle = isBundle
+        self.prober = prober
+        self.unreachable = unreachable
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         sequence = reader.int64()
         client = reader.optionalStruct(version)
@@ -83,6 +95,20 @@ package struct RelayRequest: RequestMessage {
         package var softwareVersion: String = ""
 
         package init() {}
+
+        package init(relayId: Int32 = 0, principalType: String = "", principalName: String = "", groups: [String] = [], usesToken: Bool = false, hostAddress: [UInt8] = [], port: UInt16 = 0, listener: String = "", securityProtocol: Int16 = 0, softwareName: String = "", softwareVersion: String = "") {
+            self.relayId = relayId
+            self.principalType = principalType
+            self.principalName = principalName
+            self.groups = groups
+            self.usesToken = usesToken
+            self.hostAddress = hostAddress
+            self.port = port
+            self.listener = listener
+            self.securityProtocol = securityProtocol
+            self.softwareName = softwareName
+            self.softwareVersion = softwareVersion
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             relayId = reader.int32()

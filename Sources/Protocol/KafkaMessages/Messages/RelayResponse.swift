@@ -20,6 +20,18 @@ package struct RelayResponse: ResponseMessage {
 
     package init() {}
 
+    package init(throttleTimeMs: Int32 = 0, errorCode: Int16 = 0, errorMessage: String? = nil, isLast: Bool = false, errors: [Errors] = [], frame: RelayedFrame = RelayedFrame(), epoch: Int32 = -1, wantsPlainBytes: Bool = false, replies: [UInt8] = []) {
+        self.throttleTimeMs = throttleTimeMs
+        self.errorCode = errorCode
+        self.errorMessage = errorMessage
+        self.isLast = isLast
+        self.errors = errors
+        self.frame = frame
+        self.epoch = epoch
+        self.wantsPlainBytes = wantsPlainBytes
+        self.replies = replies
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         throttleTimeMs = reader.int32()
         errorCode = reader.int16()
@@ -69,6 +81,11 @@ package struct RelayResponse: ResponseMessage {
         package var count: Int32 = 0
 
         package init() {}
+
+        package init(code: Int16 = 0, count: Int32 = 0) {
+            self.code = code
+            self.count = count
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             code = reader.int16()

@@ -15,6 +15,12 @@ package struct RemoveRaftVoterRequest: RequestMessage {
 
     package init() {}
 
+    package init(clusterId: String? = "", voterId: Int32 = 0, voterDirectoryId: Uuid = .zero) {
+        self.clusterId = clusterId
+        self.voterId = voterId
+        self.voterDirectoryId = voterDirectoryId
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         clusterId = reader.optionalString(true, nullable: true)
         voterId = reader.int32()

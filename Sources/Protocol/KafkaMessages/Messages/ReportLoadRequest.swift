@@ -18,6 +18,15 @@ package struct ReportLoadRequest: RequestMessage {
 
     package init() {}
 
+    package init(brokerId: Int32 = 0, brokerEpoch: Int64 = 0, isLast: Bool = false, capacityBytes: Int64 = 0, roomBytes: Int64 = 0, replicas: [Replicas] = []) {
+        self.brokerId = brokerId
+        self.brokerEpoch = brokerEpoch
+        self.isLast = isLast
+        self.capacityBytes = capacityBytes
+        self.roomBytes = roomBytes
+        self.replicas = replicas
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         brokerId = reader.int32()
         brokerEpoch = reader.int64()
@@ -50,6 +59,17 @@ package struct ReportLoadRequest: RequestMessage {
         package var measuredMs: Int64 = 0
 
         package init() {}
+
+        package init(topicId: Uuid = .zero, partition: Int32 = 0, sizeBytes: Int64 = -1, writtenBytes: Int64 = 0, elapsedMs: Int64 = 0, traffic: Int64 = 0, peakBytes: Int64 = 0, measuredMs: Int64 = 0) {
+            self.topicId = topicId
+            self.partition = partition
+            self.sizeBytes = sizeBytes
+            self.writtenBytes = writtenBytes
+            self.elapsedMs = elapsedMs
+            self.traffic = traffic
+            self.peakBytes = peakBytes
+            self.measuredMs = measuredMs
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             topicId = reader.uuid()

@@ -13,6 +13,11 @@ package struct ReportLoadResponse: ResponseMessage {
 
     package init() {}
 
+    package init(errorCode: Int16 = 0, loads: [Loads] = []) {
+        self.errorCode = errorCode
+        self.loads = loads
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         errorCode = reader.int16()
         loads = reader.structs(true, version)
@@ -32,6 +37,12 @@ package struct ReportLoadResponse: ResponseMessage {
         package var measuredMs: Int64 = 0
 
         package init() {}
+
+        package init(traffic: Int64 = 0, peakBytes: Int64 = 0, measuredMs: Int64 = 0) {
+            self.traffic = traffic
+            self.peakBytes = peakBytes
+            self.measuredMs = measuredMs
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             traffic = reader.int64()

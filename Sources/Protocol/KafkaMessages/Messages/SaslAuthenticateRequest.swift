@@ -13,6 +13,10 @@ package struct SaslAuthenticateRequest: RequestMessage {
 
     package init() {}
 
+    package init(authBytes: [UInt8] = []) {
+        self.authBytes = authBytes
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         let flexible = version >= 2
         authBytes = reader.bytes(flexible)

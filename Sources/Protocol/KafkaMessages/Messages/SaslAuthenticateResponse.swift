@@ -16,6 +16,13 @@ package struct SaslAuthenticateResponse: ResponseMessage {
 
     package init() {}
 
+    package init(errorCode: Int16 = 0, errorMessage: String? = "", authBytes: [UInt8] = [], sessionLifetimeMs: Int64 = 0) {
+        self.errorCode = errorCode
+        self.errorMessage = errorMessage
+        self.authBytes = authBytes
+        self.sessionLifetimeMs = sessionLifetimeMs
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         let flexible = version >= 2
         errorCode = reader.int16()

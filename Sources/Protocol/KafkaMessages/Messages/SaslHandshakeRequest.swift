@@ -13,6 +13,10 @@ package struct SaslHandshakeRequest: RequestMessage {
 
     package init() {}
 
+    package init(mechanism: String = "") {
+        self.mechanism = mechanism
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         mechanism = reader.string(false)
     }

@@ -13,6 +13,11 @@ package struct SaslHandshakeResponse: ResponseMessage {
 
     package init() {}
 
+    package init(errorCode: Int16 = 0, mechanisms: [String] = []) {
+        self.errorCode = errorCode
+        self.mechanisms = mechanisms
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         errorCode = reader.int16()
         mechanisms = reader.strings(false)

@@ -18,6 +18,14 @@ package struct ShareAcknowledgeRequest: RequestMessage {
 
     package init() {}
 
+    package init(groupId: String? = nil, memberId: String? = "", shareSessionEpoch: Int32 = 0, isRenewAck: Bool = false, topics: [Topics] = []) {
+        self.groupId = groupId
+        self.memberId = memberId
+        self.shareSessionEpoch = shareSessionEpoch
+        self.isRenewAck = isRenewAck
+        self.topics = topics
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         groupId = reader.optionalString(true, nullable: true)
         memberId = reader.optionalString(true, nullable: true)
@@ -47,6 +55,11 @@ package struct ShareAcknowledgeRequest: RequestMessage {
 
         package init() {}
 
+        package init(topicId: Uuid = .zero, partitions: [Partitions] = []) {
+            self.topicId = topicId
+            self.partitions = partitions
+        }
+
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             topicId = reader.uuid()
             partitions = reader.structs(true, version)
@@ -65,6 +78,11 @@ package struct ShareAcknowledgeRequest: RequestMessage {
             package var acknowledgementBatches: [AcknowledgementBatches] = []
 
             package init() {}
+
+            package init(partitionIndex: Int32 = 0, acknowledgementBatches: [AcknowledgementBatches] = []) {
+                self.partitionIndex = partitionIndex
+                self.acknowledgementBatches = acknowledgementBatches
+            }
 
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 partitionIndex = reader.int32()
@@ -85,6 +103,12 @@ package struct ShareAcknowledgeRequest: RequestMessage {
                 package var acknowledgeTypes: [Int8] = []
 
                 package init() {}
+
+                package init(firstOffset: Int64 = 0, lastOffset: Int64 = 0, acknowledgeTypes: [Int8] = []) {
+                    self.firstOffset = firstOffset
+                    self.lastOffset = lastOffset
+                    self.acknowledgeTypes = acknowledgeTypes
+                }
 
                 @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                     firstOffset = reader.int64()

@@ -18,6 +18,15 @@ package struct ShareAcknowledgeResponse: ResponseMessage {
 
     package init() {}
 
+    package init(throttleTimeMs: Int32 = 0, errorCode: Int16 = 0, errorMessage: String? = nil, acquisitionLockTimeoutMs: Int32 = 0, responses: [Responses] = [], nodeEndpoints: [NodeEndpoints] = []) {
+        self.throttleTimeMs = throttleTimeMs
+        self.errorCode = errorCode
+        self.errorMessage = errorMessage
+        self.acquisitionLockTimeoutMs = acquisitionLockTimeoutMs
+        self.responses = responses
+        self.nodeEndpoints = nodeEndpoints
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         throttleTimeMs = reader.int32()
         errorCode = reader.int16()
@@ -49,6 +58,11 @@ package struct ShareAcknowledgeResponse: ResponseMessage {
 
         package init() {}
 
+        package init(topicId: Uuid = .zero, partitions: [Partitions] = []) {
+            self.topicId = topicId
+            self.partitions = partitions
+        }
+
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             topicId = reader.uuid()
             partitions = reader.structs(true, version)
@@ -69,6 +83,13 @@ package struct ShareAcknowledgeResponse: ResponseMessage {
             package var currentLeader: CurrentLeader = CurrentLeader()
 
             package init() {}
+
+            package init(partitionIndex: Int32 = 0, errorCode: Int16 = 0, errorMessage: String? = nil, currentLeader: CurrentLeader = CurrentLeader()) {
+                self.partitionIndex = partitionIndex
+                self.errorCode = errorCode
+                self.errorMessage = errorMessage
+                self.currentLeader = currentLeader
+            }
 
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 partitionIndex = reader.int32()
@@ -93,6 +114,11 @@ package struct ShareAcknowledgeResponse: ResponseMessage {
 
                 package init() {}
 
+                package init(leaderId: Int32 = 0, leaderEpoch: Int32 = 0) {
+                    self.leaderId = leaderId
+                    self.leaderEpoch = leaderEpoch
+                }
+
                 @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                     leaderId = reader.int32()
                     leaderEpoch = reader.int32()
@@ -116,6 +142,13 @@ package struct ShareAcknowledgeResponse: ResponseMessage {
         package var rack: String? = nil
 
         package init() {}
+
+        package init(nodeId: Int32 = 0, host: String = "", port: Int32 = 0, rack: String? = nil) {
+            self.nodeId = nodeId
+            self.host = host
+            self.port = port
+            self.rack = rack
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             nodeId = reader.int32()

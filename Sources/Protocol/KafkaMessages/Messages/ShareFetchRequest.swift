@@ -26,6 +26,21 @@ package struct ShareFetchRequest: RequestMessage {
 
     package init() {}
 
+    package init(groupId: String? = nil, memberId: String? = "", shareSessionEpoch: Int32 = 0, maxWaitMs: Int32 = 0, minBytes: Int32 = 0, maxBytes: Int32 = 2147483647, maxRecords: Int32 = 0, batchSize: Int32 = 0, shareAcquireMode: Int8 = 0, isRenewAck: Bool = false, topics: [Topics] = [], forgottenTopicsData: [ForgottenTopicsData] = []) {
+        self.groupId = groupId
+        self.memberId = memberId
+        self.shareSessionEpoch = shareSessionEpoch
+        self.maxWaitMs = maxWaitMs
+        self.minBytes = minBytes
+        self.maxBytes = maxBytes
+        self.maxRecords = maxRecords
+        self.batchSize = batchSize
+        self.shareAcquireMode = shareAcquireMode
+        self.isRenewAck = isRenewAck
+        self.topics = topics
+        self.forgottenTopicsData = forgottenTopicsData
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         groupId = reader.optionalString(true, nullable: true)
         memberId = reader.optionalString(true, nullable: true)
@@ -69,6 +84,11 @@ package struct ShareFetchRequest: RequestMessage {
 
         package init() {}
 
+        package init(topicId: Uuid = .zero, partitions: [Partitions] = []) {
+            self.topicId = topicId
+            self.partitions = partitions
+        }
+
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             topicId = reader.uuid()
             partitions = reader.structs(true, version)
@@ -87,6 +107,11 @@ package struct ShareFetchRequest: RequestMessage {
             package var acknowledgementBatches: [AcknowledgementBatches] = []
 
             package init() {}
+
+            package init(partitionIndex: Int32 = 0, acknowledgementBatches: [AcknowledgementBatches] = []) {
+                self.partitionIndex = partitionIndex
+                self.acknowledgementBatches = acknowledgementBatches
+            }
 
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 partitionIndex = reader.int32()
@@ -107,6 +132,12 @@ package struct ShareFetchRequest: RequestMessage {
                 package var acknowledgeTypes: [Int8] = []
 
                 package init() {}
+
+                package init(firstOffset: Int64 = 0, lastOffset: Int64 = 0, acknowledgeTypes: [Int8] = []) {
+                    self.firstOffset = firstOffset
+                    self.lastOffset = lastOffset
+                    self.acknowledgeTypes = acknowledgeTypes
+                }
 
                 @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                     firstOffset = reader.int64()
@@ -131,6 +162,11 @@ package struct ShareFetchRequest: RequestMessage {
         package var partitions: [Int32] = []
 
         package init() {}
+
+        package init(topicId: Uuid = .zero, partitions: [Int32] = []) {
+            self.topicId = topicId
+            self.partitions = partitions
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             topicId = reader.uuid()

@@ -17,6 +17,15 @@ package struct ShareFetchResponse: ResponseMessage {
 
     package init() {}
 
+    package init(throttleTimeMs: Int32 = 0, errorCode: Int16 = 0, errorMessage: String? = nil, acquisitionLockTimeoutMs: Int32 = 0, responses: [Responses] = [], nodeEndpoints: [NodeEndpoints] = []) {
+        self.throttleTimeMs = throttleTimeMs
+        self.errorCode = errorCode
+        self.errorMessage = errorMessage
+        self.acquisitionLockTimeoutMs = acquisitionLockTimeoutMs
+        self.responses = responses
+        self.nodeEndpoints = nodeEndpoints
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         throttleTimeMs = reader.int32()
         errorCode = reader.int16()
@@ -44,6 +53,11 @@ package struct ShareFetchResponse: ResponseMessage {
 
         package init() {}
 
+        package init(topicId: Uuid = .zero, partitions: [Partitions] = []) {
+            self.topicId = topicId
+            self.partitions = partitions
+        }
+
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             topicId = reader.uuid()
             partitions = reader.structs(true, version)
@@ -68,6 +82,17 @@ package struct ShareFetchResponse: ResponseMessage {
             package var acquiredRecords: [AcquiredRecords] = []
 
             package init() {}
+
+            package init(partitionIndex: Int32 = 0, errorCode: Int16 = 0, errorMessage: String? = nil, acknowledgeErrorCode: Int16 = 0, acknowledgeErrorMessage: String? = nil, currentLeader: CurrentLeader = CurrentLeader(), records: Records = .empty, acquiredRecords: [AcquiredRecords] = []) {
+                self.partitionIndex = partitionIndex
+                self.errorCode = errorCode
+                self.errorMessage = errorMessage
+                self.acknowledgeErrorCode = acknowledgeErrorCode
+                self.acknowledgeErrorMessage = acknowledgeErrorMessage
+                self.currentLeader = currentLeader
+                self.records = records
+                self.acquiredRecords = acquiredRecords
+            }
 
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 partitionIndex = reader.int32()
@@ -100,6 +125,11 @@ package struct ShareFetchResponse: ResponseMessage {
 
                 package init() {}
 
+                package init(leaderId: Int32 = 0, leaderEpoch: Int32 = 0) {
+                    self.leaderId = leaderId
+                    self.leaderEpoch = leaderEpoch
+                }
+
                 @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                     leaderId = reader.int32()
                     leaderEpoch = reader.int32()
@@ -120,6 +150,12 @@ package struct ShareFetchResponse: ResponseMessage {
                 package var deliveryCount: Int16 = 0
 
                 package init() {}
+
+                package init(firstOffset: Int64 = 0, lastOffset: Int64 = 0, deliveryCount: Int16 = 0) {
+                    self.firstOffset = firstOffset
+                    self.lastOffset = lastOffset
+                    self.deliveryCount = deliveryCount
+                }
 
                 @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                     firstOffset = reader.int64()
@@ -146,6 +182,13 @@ package struct ShareFetchResponse: ResponseMessage {
         package var rack: String? = nil
 
         package init() {}
+
+        package init(nodeId: Int32 = 0, host: String = "", port: Int32 = 0, rack: String? = nil) {
+            self.nodeId = nodeId
+            self.host = host
+            self.port = port
+            self.rack = rack
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             nodeId = reader.int32()

@@ -14,6 +14,11 @@ package struct ShareGroupDescribeRequest: RequestMessage {
 
     package init() {}
 
+    package init(groupIds: [String] = [], includeAuthorizedOperations: Bool = false) {
+        self.groupIds = groupIds
+        self.includeAuthorizedOperations = includeAuthorizedOperations
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         groupIds = reader.strings(true)
         includeAuthorizedOperations = reader.bool()

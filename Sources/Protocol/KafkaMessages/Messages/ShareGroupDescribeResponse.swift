@@ -13,6 +13,11 @@ package struct ShareGroupDescribeResponse: ResponseMessage {
 
     package init() {}
 
+    package init(throttleTimeMs: Int32 = 0, groups: [Groups] = []) {
+        self.throttleTimeMs = throttleTimeMs
+        self.groups = groups
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         throttleTimeMs = reader.int32()
         groups = reader.structs(true, version)
@@ -38,6 +43,18 @@ package struct ShareGroupDescribeResponse: ResponseMessage {
         package var authorizedOperations: Int32 = -2147483648
 
         package init() {}
+
+        package init(errorCode: Int16 = 0, errorMessage: String? = nil, groupId: String = "", groupState: String = "", groupEpoch: Int32 = 0, assignmentEpoch: Int32 = 0, assignorName: String = "", members: [Members] = [], authorizedOperations: Int32 = -2147483648) {
+            self.errorCode = errorCode
+            self.errorMessage = errorMessage
+            self.groupId = groupId
+            self.groupState = groupState
+            self.groupEpoch = groupEpoch
+            self.assignmentEpoch = assignmentEpoch
+            self.assignorName = assignorName
+            self.members = members
+            self.authorizedOperations = authorizedOperations
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             errorCode = reader.int16()
@@ -77,6 +94,16 @@ package struct ShareGroupDescribeResponse: ResponseMessage {
 
             package init() {}
 
+            package init(memberId: String = "", rackId: String? = nil, memberEpoch: Int32 = 0, clientId: String = "", clientHost: String = "", subscribedTopicNames: [String] = [], assignment: Assignment = Assignment()) {
+                self.memberId = memberId
+                self.rackId = rackId
+                self.memberEpoch = memberEpoch
+                self.clientId = clientId
+                self.clientHost = clientHost
+                self.subscribedTopicNames = subscribedTopicNames
+                self.assignment = assignment
+            }
+
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 memberId = reader.string(true)
                 rackId = reader.optionalString(true, nullable: true)
@@ -105,6 +132,10 @@ package struct ShareGroupDescribeResponse: ResponseMessage {
 
                 package init() {}
 
+                package init(topicPartitions: [TopicPartitions] = []) {
+                    self.topicPartitions = topicPartitions
+                }
+
                 @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                     topicPartitions = reader.structs(true, version)
                     reader.skipTags(true)
@@ -122,6 +153,12 @@ package struct ShareGroupDescribeResponse: ResponseMessage {
                     package var partitions: [Int32] = []
 
                     package init() {}
+
+                    package init(topicId: Uuid = .zero, topicName: String = "", partitions: [Int32] = []) {
+                        self.topicId = topicId
+                        self.topicName = topicName
+                        self.partitions = partitions
+                    }
 
                     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                         topicId = reader.uuid()

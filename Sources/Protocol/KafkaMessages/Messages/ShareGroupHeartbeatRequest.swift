@@ -17,6 +17,14 @@ package struct ShareGroupHeartbeatRequest: RequestMessage {
 
     package init() {}
 
+    package init(groupId: String = "", memberId: String = "", memberEpoch: Int32 = 0, rackId: String? = nil, subscribedTopicNames: [String]? = nil) {
+        self.groupId = groupId
+        self.memberId = memberId
+        self.memberEpoch = memberEpoch
+        self.rackId = rackId
+        self.subscribedTopicNames = subscribedTopicNames
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         groupId = reader.string(true)
         memberId = reader.string(true)

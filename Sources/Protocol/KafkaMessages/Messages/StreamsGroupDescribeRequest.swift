@@ -16,6 +16,12 @@ package struct StreamsGroupDescribeRequest: RequestMessage {
 
     package init() {}
 
+    package init(groupIds: [String] = [], includeAuthorizedOperations: Bool = false, includeTopologyDescription: Bool = false) {
+        self.groupIds = groupIds
+        self.includeAuthorizedOperations = includeAuthorizedOperations
+        self.includeTopologyDescription = includeTopologyDescription
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         groupIds = reader.strings(true)
         includeAuthorizedOperations = reader.bool()

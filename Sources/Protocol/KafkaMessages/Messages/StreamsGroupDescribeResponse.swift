@@ -13,6 +13,11 @@ package struct StreamsGroupDescribeResponse: ResponseMessage {
 
     package init() {}
 
+    package init(throttleTimeMs: Int32 = 0, groups: [Groups] = []) {
+        self.throttleTimeMs = throttleTimeMs
+        self.groups = groups
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         throttleTimeMs = reader.int32()
         groups = reader.structs(true, version)
@@ -44,6 +49,21 @@ package struct StreamsGroupDescribeResponse: ResponseMessage {
         package var assignorName: String? = nil
 
         package init() {}
+
+        package init(errorCode: Int16 = 0, errorMessage: String? = nil, groupId: String = "", groupState: String = "", groupEpoch: Int32 = 0, assignmentEpoch: Int32 = 0, topology: Topology? = nil, members: [Members] = [], authorizedOperations: Int32 = -2147483648, topologyDescription: TopologyDescription? = nil, topologyDescriptionStatus: Int8 = 0, assignorName: String? = nil) {
+            self.errorCode = errorCode
+            self.errorMessage = errorMessage
+            self.groupId = groupId
+            self.groupState = groupState
+            self.groupEpoch = groupEpoch
+            self.assignmentEpoch = assignmentEpoch
+            self.topology = topology
+            self.members = members
+            self.authorizedOperations = authorizedOperations
+            self.topologyDescription = topologyDescription
+            self.topologyDescriptionStatus = topologyDescriptionStatus
+            self.assignorName = assignorName
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             errorCode = reader.int16()
@@ -88,6 +108,11 @@ package struct StreamsGroupDescribeResponse: ResponseMessage {
 
             package init() {}
 
+            package init(epoch: Int32 = 0, subtopologies: [Subtopologies]? = nil) {
+                self.epoch = epoch
+                self.subtopologies = subtopologies
+            }
+
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 epoch = reader.int32()
                 subtopologies = reader.optionalStructs(true, nullable: true, version)
@@ -109,6 +134,14 @@ package struct StreamsGroupDescribeResponse: ResponseMessage {
                 package var repartitionSourceTopics: [StreamsTopicInfo] = []
 
                 package init() {}
+
+                package init(subtopologyId: String = "", sourceTopics: [String] = [], repartitionSinkTopics: [String] = [], stateChangelogTopics: [StreamsTopicInfo] = [], repartitionSourceTopics: [StreamsTopicInfo] = []) {
+                    self.subtopologyId = subtopologyId
+                    self.sourceTopics = sourceTopics
+                    self.repartitionSinkTopics = repartitionSinkTopics
+                    self.stateChangelogTopics = stateChangelogTopics
+                    self.repartitionSourceTopics = repartitionSourceTopics
+                }
 
                 @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                     subtopologyId = reader.string(true)
@@ -149,6 +182,24 @@ package struct StreamsGroupDescribeResponse: ResponseMessage {
             package var isClassic: Bool = false
 
             package init() {}
+
+            package init(memberId: String = "", memberEpoch: Int32 = 0, instanceId: String? = nil, rackId: String? = nil, clientId: String = "", clientHost: String = "", topologyEpoch: Int32 = 0, processId: String = "", userEndpoint: StreamsEndpoint? = nil, clientTags: [StreamsKeyValue] = [], taskOffsets: [StreamsTaskOffset] = [], taskEndOffsets: [StreamsTaskOffset] = [], assignment: StreamsAssignment = StreamsAssignment(), targetAssignment: StreamsAssignment = StreamsAssignment(), isClassic: Bool = false) {
+                self.memberId = memberId
+                self.memberEpoch = memberEpoch
+                self.instanceId = instanceId
+                self.rackId = rackId
+                self.clientId = clientId
+                self.clientHost = clientHost
+                self.topologyEpoch = topologyEpoch
+                self.processId = processId
+                self.userEndpoint = userEndpoint
+                self.clientTags = clientTags
+                self.taskOffsets = taskOffsets
+                self.taskEndOffsets = taskEndOffsets
+                self.assignment = assignment
+                self.targetAssignment = targetAssignment
+                self.isClassic = isClassic
+            }
 
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 memberId = reader.string(true)
@@ -196,6 +247,11 @@ package struct StreamsGroupDescribeResponse: ResponseMessage {
 
             package init() {}
 
+            package init(subtopologies: [Subtopologies] = [], globalStores: [GlobalStores] = []) {
+                self.subtopologies = subtopologies
+                self.globalStores = globalStores
+            }
+
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 subtopologies = reader.structs(true, version)
                 globalStores = reader.structs(true, version)
@@ -214,6 +270,11 @@ package struct StreamsGroupDescribeResponse: ResponseMessage {
                 package var nodes: [Nodes] = []
 
                 package init() {}
+
+                package init(subtopologyId: String = "", nodes: [Nodes] = []) {
+                    self.subtopologyId = subtopologyId
+                    self.nodes = nodes
+                }
 
                 @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                     subtopologyId = reader.string(true)
@@ -237,6 +298,15 @@ package struct StreamsGroupDescribeResponse: ResponseMessage {
                     package var successors: [String] = []
 
                     package init() {}
+
+                    package init(name: String = "", nodeType: Int8 = 0, sourceTopics: [String] = [], sinkTopic: String? = nil, stores: [String] = [], successors: [String] = []) {
+                        self.name = name
+                        self.nodeType = nodeType
+                        self.sourceTopics = sourceTopics
+                        self.sinkTopic = sinkTopic
+                        self.stores = stores
+                        self.successors = successors
+                    }
 
                     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                         name = reader.string(true)
@@ -267,6 +337,11 @@ package struct StreamsGroupDescribeResponse: ResponseMessage {
 
                 package init() {}
 
+                package init(source: Source = Source(), processor: Processor = Processor()) {
+                    self.source = source
+                    self.processor = processor
+                }
+
                 @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                     source = Source(fieldsFrom: &reader, version: version)
                     processor = Processor(fieldsFrom: &reader, version: version)
@@ -289,6 +364,15 @@ package struct StreamsGroupDescribeResponse: ResponseMessage {
                     package var successors: [String] = []
 
                     package init() {}
+
+                    package init(name: String = "", nodeType: Int8 = 0, sourceTopics: [String] = [], sinkTopic: String? = nil, stores: [String] = [], successors: [String] = []) {
+                        self.name = name
+                        self.nodeType = nodeType
+                        self.sourceTopics = sourceTopics
+                        self.sinkTopic = sinkTopic
+                        self.stores = stores
+                        self.successors = successors
+                    }
 
                     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                         name = reader.string(true)
@@ -321,6 +405,15 @@ package struct StreamsGroupDescribeResponse: ResponseMessage {
                     package var successors: [String] = []
 
                     package init() {}
+
+                    package init(name: String = "", nodeType: Int8 = 0, sourceTopics: [String] = [], sinkTopic: String? = nil, stores: [String] = [], successors: [String] = []) {
+                        self.name = name
+                        self.nodeType = nodeType
+                        self.sourceTopics = sourceTopics
+                        self.sinkTopic = sinkTopic
+                        self.stores = stores
+                        self.successors = successors
+                    }
 
                     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                         name = reader.string(true)

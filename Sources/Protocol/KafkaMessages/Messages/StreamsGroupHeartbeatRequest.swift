@@ -29,6 +29,26 @@ package struct StreamsGroupHeartbeatRequest: RequestMessage {
 
     package init() {}
 
+    package init(groupId: String = "", memberId: String = "", memberEpoch: Int32 = 0, endpointInformationEpoch: Int32 = 0, instanceId: String? = nil, rackId: String? = nil, rebalanceTimeoutMs: Int32 = -1, topology: Topology? = nil, activeTasks: [StreamsTaskIds]? = nil, standbyTasks: [StreamsTaskIds]? = nil, warmupTasks: [StreamsTaskIds]? = nil, processId: String? = nil, userEndpoint: StreamsEndpoint? = nil, clientTags: [StreamsKeyValue]? = nil, taskOffsets: [StreamsTaskOffset]? = nil, taskEndOffsets: [StreamsTaskOffset]? = nil, shutdownApplication: Bool = false) {
+        self.groupId = groupId
+        self.memberId = memberId
+        self.memberEpoch = memberEpoch
+        self.endpointInformationEpoch = endpointInformationEpoch
+        self.instanceId = instanceId
+        self.rackId = rackId
+        self.rebalanceTimeoutMs = rebalanceTimeoutMs
+        self.topology = topology
+        self.activeTasks = activeTasks
+        self.standbyTasks = standbyTasks
+        self.warmupTasks = warmupTasks
+        self.processId = processId
+        self.userEndpoint = userEndpoint
+        self.clientTags = clientTags
+        self.taskOffsets = taskOffsets
+        self.taskEndOffsets = taskEndOffsets
+        self.shutdownApplication = shutdownApplication
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         groupId = reader.string(true)
         memberId = reader.string(true)
@@ -77,6 +97,11 @@ package struct StreamsGroupHeartbeatRequest: RequestMessage {
         package var subtopologies: [StreamsSubtopology] = []
 
         package init() {}
+
+        package init(epoch: Int32 = 0, subtopologies: [StreamsSubtopology] = []) {
+            self.epoch = epoch
+            self.subtopologies = subtopologies
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             epoch = reader.int32()

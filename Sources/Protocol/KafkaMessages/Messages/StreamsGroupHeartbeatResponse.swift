@@ -30,6 +30,25 @@ package struct StreamsGroupHeartbeatResponse: ResponseMessage {
 
     package init() {}
 
+    package init(throttleTimeMs: Int32 = 0, errorCode: Int16 = 0, errorMessage: String? = nil, memberId: String = "", memberEpoch: Int32 = 0, heartbeatIntervalMs: Int32 = 0, acceptableRecoveryLagLegacy: Int32 = 0, taskOffsetIntervalMs: Int32 = 0, acceptableRecoveryLag: Int64 = -1, status: [Status]? = [], activeTasks: [StreamsTaskIds]? = nil, standbyTasks: [StreamsTaskIds]? = nil, warmupTasks: [StreamsTaskIds]? = nil, topologyDescriptionRequired: Bool = false, endpointInformationEpoch: Int32 = 0, partitionsByUserEndpoint: [PartitionsByUserEndpoint]? = nil) {
+        self.throttleTimeMs = throttleTimeMs
+        self.errorCode = errorCode
+        self.errorMessage = errorMessage
+        self.memberId = memberId
+        self.memberEpoch = memberEpoch
+        self.heartbeatIntervalMs = heartbeatIntervalMs
+        self.acceptableRecoveryLagLegacy = acceptableRecoveryLagLegacy
+        self.taskOffsetIntervalMs = taskOffsetIntervalMs
+        self.acceptableRecoveryLag = acceptableRecoveryLag
+        self.status = status
+        self.activeTasks = activeTasks
+        self.standbyTasks = standbyTasks
+        self.warmupTasks = warmupTasks
+        self.topologyDescriptionRequired = topologyDescriptionRequired
+        self.endpointInformationEpoch = endpointInformationEpoch
+        self.partitionsByUserEndpoint = partitionsByUserEndpoint
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         throttleTimeMs = reader.int32()
         errorCode = reader.int16()
@@ -89,6 +108,11 @@ package struct StreamsGroupHeartbeatResponse: ResponseMessage {
 
         package init() {}
 
+        package init(statusCode: Int8 = 0, statusDetail: String = "") {
+            self.statusCode = statusCode
+            self.statusDetail = statusDetail
+        }
+
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             statusCode = reader.int8()
             statusDetail = reader.string(true)
@@ -109,6 +133,12 @@ package struct StreamsGroupHeartbeatResponse: ResponseMessage {
         package var standbyPartitions: [StreamsPartitions] = []
 
         package init() {}
+
+        package init(userEndpoint: StreamsEndpoint = StreamsEndpoint(), activePartitions: [StreamsPartitions] = [], standbyPartitions: [StreamsPartitions] = []) {
+            self.userEndpoint = userEndpoint
+            self.activePartitions = activePartitions
+            self.standbyPartitions = standbyPartitions
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             userEndpoint = StreamsEndpoint(fieldsFrom: &reader, version: version)

@@ -16,6 +16,13 @@ package struct StreamsGroupTopologyDescriptionUpdateRequest: RequestMessage {
 
     package init() {}
 
+    package init(groupId: String = "", memberId: String = "", topologyEpoch: Int32 = 0, topologyDescription: TopologyDescription = TopologyDescription()) {
+        self.groupId = groupId
+        self.memberId = memberId
+        self.topologyEpoch = topologyEpoch
+        self.topologyDescription = topologyDescription
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         groupId = reader.string(true)
         memberId = reader.string(true)
@@ -39,6 +46,11 @@ package struct StreamsGroupTopologyDescriptionUpdateRequest: RequestMessage {
 
         package init() {}
 
+        package init(subtopologies: [Subtopologies] = [], globalStores: [GlobalStores] = []) {
+            self.subtopologies = subtopologies
+            self.globalStores = globalStores
+        }
+
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             subtopologies = reader.structs(true, version)
             globalStores = reader.structs(true, version)
@@ -57,6 +69,11 @@ package struct StreamsGroupTopologyDescriptionUpdateRequest: RequestMessage {
             package var nodes: [Nodes] = []
 
             package init() {}
+
+            package init(subtopologyId: String = "", nodes: [Nodes] = []) {
+                self.subtopologyId = subtopologyId
+                self.nodes = nodes
+            }
 
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 subtopologyId = reader.string(true)
@@ -80,6 +97,15 @@ package struct StreamsGroupTopologyDescriptionUpdateRequest: RequestMessage {
                 package var successors: [String] = []
 
                 package init() {}
+
+                package init(name: String = "", nodeType: Int8 = 0, sourceTopics: [String] = [], sinkTopic: String? = nil, stores: [String] = [], successors: [String] = []) {
+                    self.name = name
+                    self.nodeType = nodeType
+                    self.sourceTopics = sourceTopics
+                    self.sinkTopic = sinkTopic
+                    self.stores = stores
+                    self.successors = successors
+                }
 
                 @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                     name = reader.string(true)
@@ -110,6 +136,11 @@ package struct StreamsGroupTopologyDescriptionUpdateRequest: RequestMessage {
 
             package init() {}
 
+            package init(source: Source = Source(), processor: Processor = Processor()) {
+                self.source = source
+                self.processor = processor
+            }
+
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 source = Source(fieldsFrom: &reader, version: version)
                 processor = Processor(fieldsFrom: &reader, version: version)
@@ -132,6 +163,15 @@ package struct StreamsGroupTopologyDescriptionUpdateRequest: RequestMessage {
                 package var successors: [String] = []
 
                 package init() {}
+
+                package init(name: String = "", nodeType: Int8 = 0, sourceTopics: [String] = [], sinkTopic: String? = nil, stores: [String] = [], successors: [String] = []) {
+                    self.name = name
+                    self.nodeType = nodeType
+                    self.sourceTopics = sourceTopics
+                    self.sinkTopic = sinkTopic
+                    self.stores = stores
+                    self.successors = successors
+                }
 
                 @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                     name = reader.string(true)
@@ -164,6 +204,15 @@ package struct StreamsGroupTopologyDescriptionUpdateRequest: RequestMessage {
                 package var successors: [String] = []
 
                 package init() {}
+
+                package init(name: String = "", nodeType: Int8 = 0, sourceTopics: [String] = [], sinkTopic: String? = nil, stores: [String] = [], successors: [String] = []) {
+                    self.name = name
+                    self.nodeType = nodeType
+                    self.sourceTopics = sourceTopics
+                    self.sinkTopic = sinkTopic
+                    self.stores = stores
+                    self.successors = successors
+                }
 
                 @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                     name = reader.string(true)

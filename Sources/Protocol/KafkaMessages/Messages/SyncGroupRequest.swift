@@ -22,6 +22,16 @@ package struct SyncGroupRequest: RequestMessage {
 
     package init() {}
 
+    package init(groupId: String = "", generationId: Int32 = 0, memberId: String = "", groupInstanceId: String? = nil, protocolType: String? = nil, protocolName: String? = nil, assignments: [Assignments] = []) {
+        self.groupId = groupId
+        self.generationId = generationId
+        self.memberId = memberId
+        self.groupInstanceId = groupInstanceId
+        self.protocolType = protocolType
+        self.protocolName = protocolName
+        self.assignments = assignments
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         let flexible = version >= 4
         groupId = reader.string(flexible)
@@ -60,6 +70,11 @@ package struct SyncGroupRequest: RequestMessage {
         package var assignment: [UInt8] = []
 
         package init() {}
+
+        package init(memberId: String = "", assignment: [UInt8] = []) {
+            self.memberId = memberId
+            self.assignment = assignment
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             let flexible = version >= 4

@@ -23,6 +23,17 @@ package struct TxnOffsetCommitRequest: RequestMessage {
 
     package init() {}
 
+    package init(transactionalId: String = "", groupId: String = "", producerId: Int64 = 0, producerEpoch: Int16 = 0, generationId: Int32 = -1, memberId: String = "", groupInstanceId: String? = nil, topics: [Topics] = []) {
+        self.transactionalId = transactionalId
+        self.groupId = groupId
+        self.producerId = producerId
+        self.producerEpoch = producerEpoch
+        self.generationId = generationId
+        self.memberId = memberId
+        self.groupInstanceId = groupInstanceId
+        self.topics = topics
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         let flexible = version >= 3
         transactionalId = reader.string(flexible)
@@ -63,6 +74,12 @@ package struct TxnOffsetCommitRequest: RequestMessage {
 
         package init() {}
 
+        package init(name: String = "", topicId: Uuid = .zero, partitions: [Partitions] = []) {
+            self.name = name
+            self.topicId = topicId
+            self.partitions = partitions
+        }
+
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             let flexible = version >= 3
             if version <= 5 {
@@ -96,6 +113,13 @@ package struct TxnOffsetCommitRequest: RequestMessage {
             package var committedMetadata: String? = ""
 
             package init() {}
+
+            package init(partitionIndex: Int32 = 0, committedOffset: Int64 = 0, committedLeaderEpoch: Int32 = -1, committedMetadata: String? = "") {
+                self.partitionIndex = partitionIndex
+                self.committedOffset = committedOffset
+                self.committedLeaderEpoch = committedLeaderEpoch
+                self.committedMetadata = committedMetadata
+            }
 
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 let flexible = version >= 3

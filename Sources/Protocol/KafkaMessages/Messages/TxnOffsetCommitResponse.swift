@@ -13,6 +13,11 @@ package struct TxnOffsetCommitResponse: ResponseMessage {
 
     package init() {}
 
+    package init(throttleTimeMs: Int32 = 0, topics: [Topics] = []) {
+        self.throttleTimeMs = throttleTimeMs
+        self.topics = topics
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         let flexible = version >= 3
         throttleTimeMs = reader.int32()
@@ -36,6 +41,12 @@ package struct TxnOffsetCommitResponse: ResponseMessage {
         package var partitions: [Partitions] = []
 
         package init() {}
+
+        package init(name: String = "", topicId: Uuid = .zero, partitions: [Partitions] = []) {
+            self.name = name
+            self.topicId = topicId
+            self.partitions = partitions
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             let flexible = version >= 3
@@ -67,6 +78,11 @@ package struct TxnOffsetCommitResponse: ResponseMessage {
             package var errorCode: Int16 = 0
 
             package init() {}
+
+            package init(partitionIndex: Int32 = 0, errorCode: Int16 = 0) {
+                self.partitionIndex = partitionIndex
+                self.errorCode = errorCode
+            }
 
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 let flexible = version >= 3

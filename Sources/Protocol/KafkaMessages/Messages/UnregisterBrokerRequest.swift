@@ -13,6 +13,10 @@ package struct UnregisterBrokerRequest: RequestMessage {
 
     package init() {}
 
+    package init(brokerId: Int32 = 0) {
+        self.brokerId = brokerId
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         brokerId = reader.int32()
         reader.skipTags(true)

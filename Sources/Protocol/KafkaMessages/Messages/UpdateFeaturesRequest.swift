@@ -16,6 +16,12 @@ package struct UpdateFeaturesRequest: RequestMessage {
 
     package init() {}
 
+    package init(timeoutMs: Int32 = 60000, featureUpdates: [FeatureUpdates] = [], validateOnly: Bool = false) {
+        self.timeoutMs = timeoutMs
+        self.featureUpdates = featureUpdates
+        self.validateOnly = validateOnly
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         timeoutMs = reader.int32()
         featureUpdates = reader.structs(true, version)
@@ -44,6 +50,13 @@ package struct UpdateFeaturesRequest: RequestMessage {
         package var upgradeType: Int8 = 1
 
         package init() {}
+
+        package init(feature: String = "", maxVersionLevel: Int16 = 0, allowDowngrade: Bool = false, upgradeType: Int8 = 1) {
+            self.feature = feature
+            self.maxVersionLevel = maxVersionLevel
+            self.allowDowngrade = allowDowngrade
+            self.upgradeType = upgradeType
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             feature = reader.string(true)

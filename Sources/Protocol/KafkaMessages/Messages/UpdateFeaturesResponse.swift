@@ -16,6 +16,13 @@ package struct UpdateFeaturesResponse: ResponseMessage {
 
     package init() {}
 
+    package init(throttleTimeMs: Int32 = 0, errorCode: Int16 = 0, errorMessage: String? = "", results: [Results] = []) {
+        self.throttleTimeMs = throttleTimeMs
+        self.errorCode = errorCode
+        self.errorMessage = errorMessage
+        self.results = results
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         throttleTimeMs = reader.int32()
         errorCode = reader.int16()
@@ -43,6 +50,12 @@ package struct UpdateFeaturesResponse: ResponseMessage {
         package var errorMessage: String? = ""
 
         package init() {}
+
+        package init(feature: String = "", errorCode: Int16 = 0, errorMessage: String? = "") {
+            self.feature = feature
+            self.errorCode = errorCode
+            self.errorMessage = errorMessage
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             feature = reader.string(true)

@@ -19,6 +19,16 @@ package struct UpdateRaftVoterRequest: RequestMessage {
 
     package init() {}
 
+    package init(clusterId: String? = "", currentLeaderEpoch: Int32 = 0, voterId: Int32 = 0, voterDirectoryId: Uuid = .zero, listeners: [Listeners] = [], kRaftVersionFeature: KRaftVersionFeature = KRaftVersionFeature(), sender: Sender = Sender()) {
+        self.clusterId = clusterId
+        self.currentLeaderEpoch = currentLeaderEpoch
+        self.voterId = voterId
+        self.voterDirectoryId = voterDirectoryId
+        self.listeners = listeners
+        self.kRaftVersionFeature = kRaftVersionFeature
+        self.sender = sender
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         clusterId = reader.optionalString(true, nullable: true)
         currentLeaderEpoch = reader.int32()
@@ -58,6 +68,12 @@ package struct UpdateRaftVoterRequest: RequestMessage {
 
         package init() {}
 
+        package init(name: String = "", host: String = "", port: UInt16 = 0) {
+            self.name = name
+            self.host = host
+            self.port = port
+        }
+
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             name = reader.string(true)
             host = reader.string(true)
@@ -79,6 +95,11 @@ package struct UpdateRaftVoterRequest: RequestMessage {
         package var maxSupportedVersion: Int16 = 0
 
         package init() {}
+
+        package init(minSupportedVersion: Int16 = 0, maxSupportedVersion: Int16 = 0) {
+            self.minSupportedVersion = minSupportedVersion
+            self.maxSupportedVersion = maxSupportedVersion
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             minSupportedVersion = reader.int16()
@@ -104,6 +125,16 @@ package struct UpdateRaftVoterRequest: RequestMessage {
         package var committedChecksum: Int32 = 0
 
         package init() {}
+
+        package init(nodeId: Int32 = 0, incarnation: Uuid = .zero, birthId: Uuid = .zero, birthOffset: Int64 = 0, committedEnd: Int64 = 0, committedEpoch: Int32 = -1, committedChecksum: Int32 = 0) {
+            self.nodeId = nodeId
+            self.incarnation = incarnation
+            self.birthId = birthId
+            self.birthOffset = birthOffset
+            self.committedEnd = committedEnd
+            self.committedEpoch = committedEpoch
+            self.committedChecksum = committedChecksum
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             nodeId = reader.int32()

@@ -14,6 +14,12 @@ package struct UpdateRaftVoterResponse: ResponseMessage {
 
     package init() {}
 
+    package init(throttleTimeMs: Int32 = 0, errorCode: Int16 = 0, currentLeader: CurrentLeader = CurrentLeader()) {
+        self.throttleTimeMs = throttleTimeMs
+        self.errorCode = errorCode
+        self.currentLeader = currentLeader
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         throttleTimeMs = reader.int32()
         errorCode = reader.int16()
@@ -45,6 +51,13 @@ package struct UpdateRaftVoterResponse: ResponseMessage {
         package var port: Int32 = 0
 
         package init() {}
+
+        package init(leaderId: Int32 = -1, leaderEpoch: Int32 = -1, host: String = "", port: Int32 = 0) {
+            self.leaderId = leaderId
+            self.leaderEpoch = leaderEpoch
+            self.host = host
+            self.port = port
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             leaderId = reader.int32()

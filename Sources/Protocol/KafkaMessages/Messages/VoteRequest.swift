@@ -17,6 +17,13 @@ package struct VoteRequest: RequestMessage {
 
     package init() {}
 
+    package init(clusterId: String? = nil, voterId: Int32 = -1, topics: [Topics] = [], sender: Sender = Sender()) {
+        self.clusterId = clusterId
+        self.voterId = voterId
+        self.topics = topics
+        self.sender = sender
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         clusterId = reader.optionalString(true, nullable: true)
         if version >= 1 {
@@ -53,6 +60,11 @@ package struct VoteRequest: RequestMessage {
 
         package init() {}
 
+        package init(topicName: String = "", partitions: [Partitions] = []) {
+            self.topicName = topicName
+            self.partitions = partitions
+        }
+
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             topicName = reader.string(true)
             partitions = reader.structs(true, version)
@@ -80,6 +92,17 @@ package struct VoteRequest: RequestMessage {
             package var preVote: Bool = false
 
             package init() {}
+
+            package init(partitionIndex: Int32 = 0, replicaEpoch: Int32 = 0, replicaId: Int32 = 0, replicaDirectoryId: Uuid = .zero, voterDirectoryId: Uuid = .zero, lastOffsetEpoch: Int32 = 0, lastOffset: Int64 = 0, preVote: Bool = false) {
+                self.partitionIndex = partitionIndex
+                self.replicaEpoch = replicaEpoch
+                self.replicaId = replicaId
+                self.replicaDirectoryId = replicaDirectoryId
+                self.voterDirectoryId = voterDirectoryId
+                self.lastOffsetEpoch = lastOffsetEpoch
+                self.lastOffset = lastOffset
+                self.preVote = preVote
+            }
 
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 partitionIndex = reader.int32()
@@ -126,6 +149,16 @@ package struct VoteRequest: RequestMessage {
         package var committedChecksum: Int32 = 0
 
         package init() {}
+
+        package init(nodeId: Int32 = 0, incarnation: Uuid = .zero, birthId: Uuid = .zero, birthOffset: Int64 = 0, committedEnd: Int64 = 0, committedEpoch: Int32 = -1, committedChecksum: Int32 = 0) {
+            self.nodeId = nodeId
+            self.incarnation = incarnation
+            self.birthId = birthId
+            self.birthOffset = birthOffset
+            self.committedEnd = committedEnd
+            self.committedEpoch = committedEpoch
+            self.committedChecksum = committedChecksum
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             nodeId = reader.int32()

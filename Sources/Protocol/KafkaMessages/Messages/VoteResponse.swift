@@ -15,6 +15,12 @@ package struct VoteResponse: ResponseMessage {
 
     package init() {}
 
+    package init(errorCode: Int16 = 0, topics: [Topics] = [], nodeEndpoints: [NodeEndpoints] = []) {
+        self.errorCode = errorCode
+        self.topics = topics
+        self.nodeEndpoints = nodeEndpoints
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         errorCode = reader.int16()
         topics = reader.structs(true, version)
@@ -45,6 +51,11 @@ package struct VoteResponse: ResponseMessage {
 
         package init() {}
 
+        package init(topicName: String = "", partitions: [Partitions] = []) {
+            self.topicName = topicName
+            self.partitions = partitions
+        }
+
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             topicName = reader.string(true)
             partitions = reader.structs(true, version)
@@ -66,6 +77,14 @@ package struct VoteResponse: ResponseMessage {
             package var voteGranted: Bool = false
 
             package init() {}
+
+            package init(partitionIndex: Int32 = 0, errorCode: Int16 = 0, leaderId: Int32 = 0, leaderEpoch: Int32 = 0, voteGranted: Bool = false) {
+                self.partitionIndex = partitionIndex
+                self.errorCode = errorCode
+                self.leaderId = leaderId
+                self.leaderEpoch = leaderEpoch
+                self.voteGranted = voteGranted
+            }
 
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 partitionIndex = reader.int32()
@@ -94,6 +113,12 @@ package struct VoteResponse: ResponseMessage {
         package var port: UInt16 = 0
 
         package init() {}
+
+        package init(nodeId: Int32 = 0, host: String = "", port: UInt16 = 0) {
+            self.nodeId = nodeId
+            self.host = host
+            self.port = port
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             nodeId = reader.int32()

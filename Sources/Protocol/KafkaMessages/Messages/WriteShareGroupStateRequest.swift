@@ -14,6 +14,11 @@ package struct WriteShareGroupStateRequest: RequestMessage {
 
     package init() {}
 
+    package init(groupId: String = "", topics: [Topics] = []) {
+        self.groupId = groupId
+        self.topics = topics
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         groupId = reader.string(true)
         topics = reader.structs(true, version)
@@ -32,6 +37,11 @@ package struct WriteShareGroupStateRequest: RequestMessage {
         package var partitions: [Partitions] = []
 
         package init() {}
+
+        package init(topicId: Uuid = .zero, partitions: [Partitions] = []) {
+            self.topicId = topicId
+            self.partitions = partitions
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             topicId = reader.uuid()
@@ -58,6 +68,17 @@ package struct WriteShareGroupStateRequest: RequestMessage {
             package var lossCount: Int32 = -1
 
             package init() {}
+
+            package init(partition: Int32 = 0, stateEpoch: Int32 = 0, leaderEpoch: Int32 = 0, startOffset: Int64 = 0, deliveryCompleteCount: Int32 = -1, stateBatches: [StateBatches] = [], logEpochs: [EpochStart] = [], lossCount: Int32 = -1) {
+                self.partition = partition
+                self.stateEpoch = stateEpoch
+                self.leaderEpoch = leaderEpoch
+                self.startOffset = startOffset
+                self.deliveryCompleteCount = deliveryCompleteCount
+                self.stateBatches = stateBatches
+                self.logEpochs = logEpochs
+                self.lossCount = lossCount
+            }
 
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 partition = reader.int32()
@@ -108,6 +129,13 @@ package struct WriteShareGroupStateRequest: RequestMessage {
                 package var deliveryCount: Int16 = 0
 
                 package init() {}
+
+                package init(firstOffset: Int64 = 0, lastOffset: Int64 = 0, deliveryState: Int8 = 0, deliveryCount: Int16 = 0) {
+                    self.firstOffset = firstOffset
+                    self.lastOffset = lastOffset
+                    self.deliveryState = deliveryState
+                    self.deliveryCount = deliveryCount
+                }
 
                 @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                     firstOffset = reader.int64()

@@ -12,6 +12,10 @@ package struct WriteShareGroupStateResponse: ResponseMessage {
 
     package init() {}
 
+    package init(results: [Results] = []) {
+        self.results = results
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         results = reader.structs(true, version)
         reader.skipTags(true)
@@ -28,6 +32,11 @@ package struct WriteShareGroupStateResponse: ResponseMessage {
         package var partitions: [Partitions] = []
 
         package init() {}
+
+        package init(topicId: Uuid = .zero, partitions: [Partitions] = []) {
+            self.topicId = topicId
+            self.partitions = partitions
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             topicId = reader.uuid()
@@ -48,6 +57,12 @@ package struct WriteShareGroupStateResponse: ResponseMessage {
             package var errorMessage: String? = nil
 
             package init() {}
+
+            package init(partition: Int32 = 0, errorCode: Int16 = 0, errorMessage: String? = nil) {
+                self.partition = partition
+                self.errorCode = errorCode
+                self.errorMessage = errorMessage
+            }
 
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 partition = reader.int32()

@@ -13,6 +13,10 @@ package struct WriteTxnMarkersRequest: RequestMessage {
 
     package init() {}
 
+    package init(markers: [Markers] = []) {
+        self.markers = markers
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         markers = reader.structs(true, version)
         reader.skipTags(true)
@@ -34,6 +38,15 @@ package struct WriteTxnMarkersRequest: RequestMessage {
         package var transactionVersion: Int8 = 0
 
         package init() {}
+
+        package init(producerId: Int64 = 0, producerEpoch: Int16 = 0, transactionResult: Bool = false, topics: [Topics] = [], coordinatorEpoch: Int32 = 0, transactionVersion: Int8 = 0) {
+            self.producerId = producerId
+            self.producerEpoch = producerEpoch
+            self.transactionResult = transactionResult
+            self.topics = topics
+            self.coordinatorEpoch = coordinatorEpoch
+            self.transactionVersion = transactionVersion
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             producerId = reader.int64()
@@ -65,6 +78,11 @@ package struct WriteTxnMarkersRequest: RequestMessage {
             package var partitionIndexes: [Int32] = []
 
             package init() {}
+
+            package init(name: String = "", partitionIndexes: [Int32] = []) {
+                self.name = name
+                self.partitionIndexes = partitionIndexes
+            }
 
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 name = reader.string(true)

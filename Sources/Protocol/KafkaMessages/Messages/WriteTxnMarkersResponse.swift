@@ -12,6 +12,10 @@ package struct WriteTxnMarkersResponse: ResponseMessage {
 
     package init() {}
 
+    package init(markers: [Markers] = []) {
+        self.markers = markers
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         markers = reader.structs(true, version)
         reader.skipTags(true)
@@ -28,6 +32,11 @@ package struct WriteTxnMarkersResponse: ResponseMessage {
         package var topics: [Topics] = []
 
         package init() {}
+
+        package init(producerId: Int64 = 0, topics: [Topics] = []) {
+            self.producerId = producerId
+            self.topics = topics
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             producerId = reader.int64()
@@ -48,6 +57,11 @@ package struct WriteTxnMarkersResponse: ResponseMessage {
 
             package init() {}
 
+            package init(name: String = "", partitions: [Partitions] = []) {
+                self.name = name
+                self.partitions = partitions
+            }
+
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 name = reader.string(true)
                 partitions = reader.structs(true, version)
@@ -66,6 +80,11 @@ package struct WriteTxnMarkersResponse: ResponseMessage {
                 package var errorCode: Int16 = 0
 
                 package init() {}
+
+                package init(partitionIndex: Int32 = 0, errorCode: Int16 = 0) {
+                    self.partitionIndex = partitionIndex
+                    self.errorCode = errorCode
+                }
 
                 @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                     partitionIndex = reader.int32()

@@ -153,22 +153,20 @@ struct TableProgress: Sendable {
 
     /// Lists all children of a rescaling, or the partitions of a merged table that do not advance.
     func description(of id: Uuid, in image: MetadataImage, now: Instant) -> ControlTableResponse {
-        var response: ControlTableResponse = ControlTableResponse()
-        response.partitionCount = Int32(image.topics[id]?.partitions.count ?? 0)
-        response.isRescaled = image.topics[id]?.isRescaled ?? false
+        var response: ControlTableResponse = .init(
+            partitionCount: Int32(image.topics[id]?.partitions.count ?? 0),
+            isRescaled: image.topics[id]?.isRescaled ?? false)
         guard let derivation = Derivation(id, in: image) else { return response }
         response.targetCount = derivation.attempt?.children.upperBound ?? 0
         response.phase = derivation.attempt?.phase.rawValue ?? ""
         response.isPutOff = putOff != nil
         response.partitions = derivation.partitions.compactMap { partition in
             let known: Report? = report(of: partition, now: now)
-            var entry: ControlTableResponse.Partitions = ControlTableResponse.Partitions()
-            entry.index = partition.index
-            entry.committedEnd = known?.committedEnd ?? -1
-            entry.sourceEnd = known?.sourceEnd ?? -1
-            entry.isQuiet = known?.isQuiet ?? true
-            entry.isStopped = known?.isStopped ?? derivation.hasLoss(partition)
-            entry.problem = known?.problem
+            let entry: ControlTableResponse.Partitions = .init(
+                index: partition.index, committedEnd: known?.committedEnd ?? -1,
+                sourceEnd: known?.sourceEnd ?? -1, isQuiet: known?.isQuiet ?? true,
+                isStopped: known?.isStopped ?? derivation.hasLoss(partition),
+                problem: known?.problem)
             return derivation.attempt != nil || entry.isStopped || known != nil ? entry : nil
         }
         return response

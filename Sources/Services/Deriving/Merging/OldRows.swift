@@ -32,10 +32,8 @@ struct OldRows {
     )
         async throws
     {
-        var request: LookUpKeysRequest = LookUpKeysRequest()
-        request.topic = topic
-        request.partitions = logs.keys.sorted()
-        request.timeoutMs = 1000
+        var request: LookUpKeysRequest = .init(
+            topic: topic, partitions: logs.keys.sorted(), timeoutMs: 1000)
         var rest: ArraySlice<[UInt8]> = keys[...]
         var byteCount: Int = 0
         rows.reserveCapacity(keys.count)

@@ -62,10 +62,7 @@ struct SkipNotes {
         var request: ControlTableRequest = ControlTableRequest(.report, topic: table.name)
         request.topicId = table.id
         request.skipped = partitions.sorted { $0.key < $1.key }.map { index, unsaved in
-            var entry: ControlTableRequest.Skipped = ControlTableRequest.Skipped()
-            entry.index = index
-            entry.changes = unsaved.sent?.text ?? ""
-            return entry
+            ControlTableRequest.Skipped(index: index, changes: unsaved.sent?.text ?? "")
         }
         return request
     }

@@ -122,10 +122,10 @@ struct ChangeSearch {
                     hits.append(nil)
                     return true
                 }
-                var hit: Hit = Hit()
-                hit.offset = offset.rawValue
-                hit.timestamp = header.timestamp(ofDelta: record.timestampDelta)
-                hit.key = record.key?.array
+                var hit: Hit = .init(
+                    offset: offset.rawValue,
+                    timestamp: header.timestamp(ofDelta: record.timestampDelta),
+                    key: record.key?.array)
                 hit.body.reserveCapacity(record.bodyLimit)
                 record.appendBody(to: &hit.body)
                 byteCount += hit.body.count + (hit.key?.count ?? 0)
@@ -146,9 +146,7 @@ struct ChangeSearch {
     /// The hit has a key only if that differs from the new record's.
     private func replaced(_ old: ChangeLog.Predecessor) throws(Lookup.Stop) -> Hit {
         let entry: IndexEntry = old.entry
-        var hit: Hit = Hit()
-        hit.key = old.key
-        hit.body = Array(entry.body)
+        var hit: Hit = .init(body: Array(entry.body), key: old.key)
         if hit.body.isEmpty { try StoreSearch.read(entry.offset, into: &hit, from: source) }
         guard !hit.body.isEmpty else { throw overtaken }
         hit.offset = entry.offset.rawValue

@@ -92,12 +92,9 @@ struct Lookup {
     }
 
     func refusal(_ code: ErrorCode, _ reason: String) -> LookUpKeysResponse {
-        var refusal = LookUpKeysResponse()
-        refusal.errorCode = code.rawValue
-        refusal.errorMessage = reason
-        refusal.partitions = response.partitions
-        refusal.isRebuiltAfterMoves = response.isRebuiltAfterMoves
-        return refusal
+        LookUpKeysResponse(
+            errorCode: code.rawValue, errorMessage: reason, partitions: response.partitions,
+            isRebuiltAfterMoves: response.isRebuiltAfterMoves)
     }
 
     private mutating func read(
@@ -275,11 +272,9 @@ struct Lookup {
                 mark = nil
             }
             let goal = min(goals[place], log.end)
-            var progress = LookUpKeysResponse.Partitions()
-            progress.index = partition
-            progress.startOffset = log.start.rawValue
-            progress.nextOffset = next.rawValue
-            progress.endOffset = max(next, goal).rawValue
+            let progress: LookUpKeysResponse.Partitions = .init(
+                index: partition, startOffset: log.start.rawValue, nextOffset: next.rawValue,
+                endOffset: max(next, goal).rawValue)
             response.partitions.append(progress)
             lag += progress.endOffset - progress.nextOffset
             if let written = earlyGoals[partition], next >= goal, next < written.end,

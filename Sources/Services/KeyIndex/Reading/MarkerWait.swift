@@ -91,8 +91,7 @@ final class MarkerWait: Sendable {
             } else if runner.broker.image.clusterVersion < 5 {
                 for index in own { found[index] = WrittenRecords(end: .zero, undecided: []) }
             } else {
-                var request: DescribeTableRequest = DescribeTableRequest()
-                (request.topic, request.asksForWrites) = (topic.name, true)
+                let request: DescribeTableRequest = .init(topic: topic.name, asksForWrites: true)
                 let answer: Result<DescribeTableResponse, PeerFailure> = try await runner.result {
                     runner.broker.askBroker(
                         leader, request, over: .writtenEnds, timeoutMs: Self.timeoutMs, $0)
@@ -170,8 +169,7 @@ final class MarkerWait: Sendable {
         }
         take(Self.decidedProducers(in: own, on: broker))
         for (leader, partitions) in led.sorted(by: { $0.key < $1.key }) {
-            var request = ListTransactionsRequest()
-            request.endingIn = partitions
+            var request: ListTransactionsRequest = .init(endingIn: partitions)
             // A broker that does not know the tag goes by these.
             request.stateFilters = [
                 TransactionState.prepareCommit.name, TransactionState.prepareAbort.name,

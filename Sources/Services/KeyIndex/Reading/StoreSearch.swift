@@ -33,10 +33,7 @@ struct StoreSearch {
         for index in 0..<(terms?.count ?? 1) {
             let room: Int = Int(request.limit) - response.keys.count
             for key in try list(terms?[index], limit: room) {
-                var listed = LookUpKeysResponse.Keys()
-                listed.key = key
-                listed.termIndex = Int32(index)
-                response.keys.append(listed)
+                response.keys.append(LookUpKeysResponse.Keys(key: key, termIndex: Int32(index)))
             }
             guard response.keys.count < request.limit else { return }
             response.listedTerms += 1
@@ -113,17 +110,12 @@ struct StoreSearch {
             let winner = response.hits.count
             let (candidates, isAmbiguous) = try newest(of: asked)
             for (entry, key, place) in candidates {
-                var hit = LookUpKeysResponse.Hits()
-                hit.keyIndex = response.answeredKeys
-                hit.partition = entry.partition
-                hit.offset = entry.offset.rawValue
-                hit.timestamp = entry.timestamp
-                hit.hasTerm =
-                    terms?[Int(asked.termIndex)].contains(where: entry.terms.contains) ?? true
-                hit.identity = entry.identity
-                hit.isAmbiguous = isAmbiguous
-                hit.key = key == asked.key ? nil : key
-                hit.body = Array(entry.body)
+                var hit: LookUpKeysResponse.Hits = .init(
+                    keyIndex: response.answeredKeys, partition: entry.partition,
+                    offset: entry.offset.rawValue, timestamp: entry.timestamp,
+                    hasTerm: terms?[Int(asked.termIndex)].contains(where: entry.terms.contains)
+                        ?? true, body: Array(entry.body), key: key == asked.key ? nil : key,
+                    identity: entry.identity, isAmbiguous: isAmbiguous)
                 if response.hits.count > winner, !entry.isTombstone {
                     // This record cannot win, so its body is left out: a key may have a large value in each of many partitions.
                     hit.body = [0]

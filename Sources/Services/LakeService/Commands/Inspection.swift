@@ -78,10 +78,8 @@ final class Inspection {
         if findings.problems.isEmpty {
             try await lake.verifications.withPermit { try await compareValues() }
         }
-        var response = AskLakeResponse()
-        response.findings = findings
-        response.tables = [TableStatus(table, in: lake.broker.image)]
-        return response
+        return AskLakeResponse(
+            tables: [TableStatus(table, in: lake.broker.image)], findings: findings)
     }
 
     private func noteScaling(_ metadata: TableMetadata) throws {

@@ -201,8 +201,7 @@ struct LakeCommands: Sendable {
         var partial = entry
         partial.lastError = currentProblem ?? "the lake's threads wait for the store, or are busy"
         let reply = lake.broker.reply(withinMs: waitMs, orElse: partial) { status in
-            var response = AskLakeResponse()
-            response.tables = [status]
+            let response: AskLakeResponse = .init(tables: [status])
             done(response)
         }
         var full = try await entry.completed(
@@ -223,8 +222,7 @@ struct LakeCommands: Sendable {
         }
         // The caller's thread must not wait for the controller's disk.
         try await runner.yield()
-        var response = AskLakeResponse()
-        response.tables = [TableStatus(table, in: lake.broker.image)]
+        let response: AskLakeResponse = .init(tables: [TableStatus(table, in: lake.broker.image)])
         let verdict = try await runner.result { lake.broker.alterLake(.drop(table: table.id), $0) }
         if case .refused(let reason) = verdict { throw LakeError(.invalidRequest, reason) }
         let isGone = try await runner.wait(during: time) {

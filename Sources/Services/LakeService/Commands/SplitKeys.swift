@@ -90,12 +90,12 @@ extension Inspection {
         var rows = RowGroup(fields: TableColumns().fields.filter { $0.name == "__key" })
         try live.copy(found.map(\.number), into: &rows)
         rows.forEachValue(of: 0) { index, key in
-            var split = AskLakeResponse.Findings.SplitKeys()
-            split.key = Array(key.array.prefix(Self.maxKeyBytes))
-            split.partition = Int32(found[index].places.row.partition)
-            split.offset = found[index].places.row.id.offset
-            split.newerPartition = Int32(found[index].places.newest.partition)
-            findings.splitKeys.append(split)
+            findings.splitKeys.append(
+                AskLakeResponse.Findings.SplitKeys(
+                    key: Array(key.array.prefix(Self.maxKeyBytes)),
+                    partition: Int32(found[index].places.row.partition),
+                    offset: found[index].places.row.id.offset,
+                    newerPartition: Int32(found[index].places.newest.partition)))
         }
     }
 }

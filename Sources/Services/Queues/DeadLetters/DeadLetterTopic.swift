@@ -79,17 +79,12 @@ struct DeadLetterTopic: Sendable {
 
     private func send(_ batch: [UInt8], to leader: Int32, _ done: @escaping Completion) {
         let timeoutMs = broker.configuration.shares.writeTimeoutMs
-        var partition = ProduceRequest.TopicData.PartitionData()
-        partition.index = index
-        partition.records = .bytes(batch)
-        var data = ProduceRequest.TopicData()
-        data.name = topic.name
-        data.topicId = topic.id
-        data.partitionData = [partition]
-        var request = ProduceRequest()
-        request.acks = -1
-        request.timeoutMs = Int32(clamping: timeoutMs)
-        request.topicData = [data]
+        let partition: ProduceRequest.TopicData.PartitionData = .init(
+            index: index, records: .bytes(batch))
+        let data: ProduceRequest.TopicData = .init(
+            name: topic.name, topicId: topic.id, partitionData: [partition])
+        let request: ProduceRequest = .init(
+            acks: -1, timeoutMs: Int32(clamping: timeoutMs), topicData: [data])
         broker.askBroker(leader, request, over: .deadLetters, timeoutMs: timeoutMs + 1000) {
             [index] result in
             guard let answer = (try? result.get())?.responses.first?.partitionResponses.first else {

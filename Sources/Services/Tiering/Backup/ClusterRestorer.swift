@@ -139,8 +139,8 @@ package struct ClusterRestorer {
         of stored: StoredCluster, as name: String, _ spans: [PartitionKey: [WalSpan]],
         now: Timestamp
     ) throws(ClusterError) -> [MetadataRecord] {
-        var producers = ProducerIdsRecord()
-        producers.nextProducerId = stored.image.unusedProducerID(now: now)
+        let producers: ProducerIdsRecord = .init(
+            nextProducerId: stored.image.unusedProducerID(now: now))
         var records: [MetadataRecord] = [
             .featureLevel(
                 .init(name: SupportedFeature.tierVersion, level: SupportedFeature.newestTierVersion)
@@ -199,11 +199,8 @@ package struct ClusterRestorer {
 
     private static func sealedWals(of spans: some Sequence<WalSpan>) -> [MetadataRecord] {
         Dictionary(grouping: spans, by: \.wal).map { id, spans in
-            var record: WalRecord = WalRecord()
-            record.walId = id
-            record.brokerId = -1
-            record.isOpen = false
-            record.seal = spans.compactMap(\.end).max() ?? 0
+            let record: WalRecord = .init(
+                walId: id, brokerId: -1, isOpen: false, seal: spans.compactMap(\.end).max() ?? 0)
             return .wal(record)
         }
     }

@@ -37,10 +37,7 @@ struct HeldRecords {
         func add(_ type: AcknowledgeType, before end: Int64) {
             guard first < end else { return }
             if batches.last?.acknowledgeTypes != [type.rawValue] {
-                var batch = Batch()
-                batch.firstOffset = first
-                batch.acknowledgeTypes = [type.rawValue]
-                batches.append(batch)
+                batches.append(Batch(firstOffset: first, acknowledgeTypes: [type.rawValue]))
             }
             batches[batches.count - 1].lastOffset = end - 1
             first = end

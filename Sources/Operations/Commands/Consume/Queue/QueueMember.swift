@@ -55,10 +55,8 @@ final class QueueMember {
     }
 
     private func beat() throws(ClientError) {
-        var request = ShareGroupHeartbeatRequest()
-        request.groupId = group
-        request.memberId = id
-        request.memberEpoch = epoch
+        var request: ShareGroupHeartbeatRequest = .init(
+            groupId: group, memberId: id, memberEpoch: epoch)
         // Sending the subscription makes the response repeat the assignment, in case an earlier response was lost.
         request.subscribedTopicNames = epoch < 0 ? nil : topics
         try client.withCoordinator(of: group) { broker throws(ClientError) in

@@ -46,20 +46,15 @@ final class QueueSession {
 
     /// Acquires records; it holds those of the other partitions also if one fails.
     func fetch(atMost count: Int32, waitMs: Int32) throws(ClientError) {
-        var request = ShareFetchRequest()
-        request.groupId = member.group
-        request.memberId = member.id
-        request.shareSessionEpoch = wanted == known ? epoch : 0
-        request.maxWaitMs = waitMs
-        request.minBytes = 1
-        request.maxBytes = Self.maxBytes
-        request.maxRecords = count
-        request.batchSize = count
-        request.shareAcquireMode = Self.recordLimit
+        var request: ShareFetchRequest = .init(
+            groupId: member.group, memberId: member.id,
+            shareSessionEpoch: wanted == known ? epoch : 0, maxWaitMs: waitMs, minBytes: 1,
+            maxBytes: Self.maxBytes, maxRecords: count, batchSize: count,
+            shareAcquireMode: Self.recordLimit)
         for place in wanted {
             if request.topics.last?.topicId != place.topicID { request.topics.append(.init()) }
-            var partition = ShareFetchRequest.Topics.Partitions()
-            partition.partitionIndex = place.partition.index
+            let partition: ShareFetchRequest.Topics.Partitions = .init(
+                partitionIndex: place.partition.index)
             request.topics[request.topics.count - 1].topicId = place.topicID
             request.topics[request.topics.count - 1].partitions.append(partition)
         }

@@ -12,6 +12,11 @@ package struct ConsumerProtocolAssignment: Message {
 
     package init() {}
 
+    package init(assignedPartitions: [AssignedPartitions] = [], userData: [UInt8]? = nil) {
+        self.assignedPartitions = assignedPartitions
+        self.userData = userData
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         assignedPartitions = reader.structs(false, version)
         userData = reader.optionalBytes(false, nullable: true)
@@ -28,6 +33,11 @@ package struct ConsumerProtocolAssignment: Message {
         package var partitions: [Int32] = []
 
         package init() {}
+
+        package init(topic: String = "", partitions: [Int32] = []) {
+            self.topic = topic
+            self.partitions = partitions
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             topic = reader.string(false)

@@ -18,6 +18,14 @@ package struct ConsumerProtocolSubscription: Message {
 
     package init() {}
 
+    package init(topics: [String] = [], userData: [UInt8]? = nil, ownedPartitions: [OwnedPartitions] = [], generationId: Int32 = -1, rackId: String? = nil) {
+        self.topics = topics
+        self.userData = userData
+        self.ownedPartitions = ownedPartitions
+        self.generationId = generationId
+        self.rackId = rackId
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         topics = reader.strings(false)
         userData = reader.optionalBytes(false, nullable: true)
@@ -52,6 +60,11 @@ package struct ConsumerProtocolSubscription: Message {
         package var partitions: [Int32] = []
 
         package init() {}
+
+        package init(topic: String = "", partitions: [Int32] = []) {
+            self.topic = topic
+            self.partitions = partitions
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             topic = reader.string(false)

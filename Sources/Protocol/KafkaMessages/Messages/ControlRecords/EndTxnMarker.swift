@@ -11,6 +11,10 @@ package struct EndTxnMarker: Message {
 
     package init() {}
 
+    package init(coordinatorEpoch: Int32 = 0) {
+        self.coordinatorEpoch = coordinatorEpoch
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         coordinatorEpoch = reader.int32()
     }

@@ -12,6 +12,11 @@ package struct KRaftVersionRecord: Message {
 
     package init() {}
 
+    package init(version: Int16 = 0, kRaftVersion: Int16 = 0) {
+        self.version = version
+        self.kRaftVersion = kRaftVersion
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         self.version = reader.int16()
         kRaftVersion = reader.int16()

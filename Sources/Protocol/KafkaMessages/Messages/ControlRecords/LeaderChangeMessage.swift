@@ -14,6 +14,13 @@ package struct LeaderChangeMessage: Message {
 
     package init() {}
 
+    package init(version: Int16 = 0, leaderId: Int32 = 0, voters: [Voters] = [], grantingVoters: [GrantingVoters] = []) {
+        self.version = version
+        self.leaderId = leaderId
+        self.voters = voters
+        self.grantingVoters = grantingVoters
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         self.version = reader.int16()
         leaderId = reader.int32()
@@ -37,6 +44,11 @@ package struct LeaderChangeMessage: Message {
         package var voterDirectoryId: Uuid = .zero
 
         package init() {}
+
+        package init(voterId: Int32 = 0, voterDirectoryId: Uuid = .zero) {
+            self.voterId = voterId
+            self.voterDirectoryId = voterDirectoryId
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             voterId = reader.int32()
@@ -62,6 +74,11 @@ package struct LeaderChangeMessage: Message {
         package var voterDirectoryId: Uuid = .zero
 
         package init() {}
+
+        package init(voterId: Int32 = 0, voterDirectoryId: Uuid = .zero) {
+            self.voterId = voterId
+            self.voterDirectoryId = voterDirectoryId
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             voterId = reader.int32()

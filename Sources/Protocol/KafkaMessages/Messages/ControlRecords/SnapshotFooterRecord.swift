@@ -11,6 +11,10 @@ package struct SnapshotFooterRecord: Message {
 
     package init() {}
 
+    package init(version: Int16 = 0) {
+        self.version = version
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         self.version = reader.int16()
         reader.skipTags(true)

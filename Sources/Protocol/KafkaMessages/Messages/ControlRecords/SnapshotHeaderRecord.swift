@@ -12,6 +12,11 @@ package struct SnapshotHeaderRecord: Message {
 
     package init() {}
 
+    package init(version: Int16 = 0, lastContainedLogTimestamp: Int64 = 0) {
+        self.version = version
+        self.lastContainedLogTimestamp = lastContainedLogTimestamp
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         self.version = reader.int16()
         lastContainedLogTimestamp = reader.int64()

@@ -12,6 +12,11 @@ package struct VotersRecord: Message {
 
     package init() {}
 
+    package init(version: Int16 = 0, voters: [Voters] = []) {
+        self.version = version
+        self.voters = voters
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         self.version = reader.int16()
         voters = reader.structs(true, version)
@@ -32,6 +37,13 @@ package struct VotersRecord: Message {
         package var kRaftVersionFeature: KRaftVersionFeature = KRaftVersionFeature()
 
         package init() {}
+
+        package init(voterId: Int32 = 0, voterDirectoryId: Uuid = .zero, endpoints: [Endpoints] = [], kRaftVersionFeature: KRaftVersionFeature = KRaftVersionFeature()) {
+            self.voterId = voterId
+            self.voterDirectoryId = voterDirectoryId
+            self.endpoints = endpoints
+            self.kRaftVersionFeature = kRaftVersionFeature
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             voterId = reader.int32()
@@ -57,6 +69,12 @@ package struct VotersRecord: Message {
 
             package init() {}
 
+            package init(name: String = "", host: String = "", port: UInt16 = 0) {
+                self.name = name
+                self.host = host
+                self.port = port
+            }
+
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 name = reader.string(true)
                 host = reader.string(true)
@@ -78,6 +96,11 @@ package struct VotersRecord: Message {
             package var maxSupportedVersion: Int16 = 0
 
             package init() {}
+
+            package init(minSupportedVersion: Int16 = 0, maxSupportedVersion: Int16 = 0) {
+                self.minSupportedVersion = minSupportedVersion
+                self.maxSupportedVersion = maxSupportedVersion
+            }
 
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 minSupportedVersion = reader.int16()

@@ -16,6 +16,14 @@ package struct ConsumerGroupCurrentMemberAssignmentValue: TypedMessage {
 
     package init() {}
 
+    package init(memberEpoch: Int32 = 0, previousMemberEpoch: Int32 = 0, state: Int8 = 0, assignedPartitions: [ConsumerPartitionEpochs] = [], partitionsPendingRevocation: [ConsumerPartitionEpochs] = []) {
+        self.memberEpoch = memberEpoch
+        self.previousMemberEpoch = previousMemberEpoch
+        self.state = state
+        self.assignedPartitions = assignedPartitions
+        self.partitionsPendingRevocation = partitionsPendingRevocation
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         memberEpoch = reader.int32()
         previousMemberEpoch = reader.int32()

@@ -20,6 +20,18 @@ package struct ConsumerGroupMemberMetadataValue: TypedMessage {
 
     package init() {}
 
+    package init(instanceId: String? = "", rackId: String? = "", clientId: String = "", clientHost: String = "", subscribedTopicNames: [String] = [], subscribedTopicRegex: String? = "", rebalanceTimeoutMs: Int32 = -1, serverAssignor: String? = "", classicMemberMetadata: ClassicMemberMetadata? = nil) {
+        self.instanceId = instanceId
+        self.rackId = rackId
+        self.clientId = clientId
+        self.clientHost = clientHost
+        self.subscribedTopicNames = subscribedTopicNames
+        self.subscribedTopicRegex = subscribedTopicRegex
+        self.rebalanceTimeoutMs = rebalanceTimeoutMs
+        self.serverAssignor = serverAssignor
+        self.classicMemberMetadata = classicMemberMetadata
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         instanceId = reader.optionalString(true, nullable: true)
         rackId = reader.optionalString(true, nullable: true)
@@ -62,6 +74,11 @@ package struct ConsumerGroupMemberMetadataValue: TypedMessage {
 
         package init() {}
 
+        package init(sessionTimeoutMs: Int32 = 0, supportedProtocols: [SupportedProtocols] = []) {
+            self.sessionTimeoutMs = sessionTimeoutMs
+            self.supportedProtocols = supportedProtocols
+        }
+
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             sessionTimeoutMs = reader.int32()
             supportedProtocols = reader.structs(true, version)
@@ -80,6 +97,11 @@ package struct ConsumerGroupMemberMetadataValue: TypedMessage {
             package var metadata: [UInt8] = []
 
             package init() {}
+
+            package init(name: String = "", metadata: [UInt8] = []) {
+                self.name = name
+                self.metadata = metadata
+            }
 
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 name = reader.string(true)

@@ -12,6 +12,10 @@ package struct ConsumerGroupPartitionMetadataValue: TypedMessage {
 
     package init() {}
 
+    package init(topics: [Topics] = []) {
+        self.topics = topics
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         topics = reader.structs(true, version)
         reader.skipTags(true)
@@ -30,6 +34,13 @@ package struct ConsumerGroupPartitionMetadataValue: TypedMessage {
         package var partitionMetadata: [PartitionMetadata] = []
 
         package init() {}
+
+        package init(topicId: Uuid = .zero, topicName: String = "", numPartitions: Int32 = 0, partitionMetadata: [PartitionMetadata] = []) {
+            self.topicId = topicId
+            self.topicName = topicName
+            self.numPartitions = numPartitions
+            self.partitionMetadata = partitionMetadata
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             topicId = reader.uuid()
@@ -53,6 +64,11 @@ package struct ConsumerGroupPartitionMetadataValue: TypedMessage {
             package var racks: [String] = []
 
             package init() {}
+
+            package init(partition: Int32 = 0, racks: [String] = []) {
+                self.partition = partition
+                self.racks = racks
+            }
 
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 partition = reader.int32()

@@ -13,6 +13,11 @@ package struct ConsumerGroupRegularExpressionKey: TypedMessage {
 
     package init() {}
 
+    package init(groupId: String = "", regularExpression: String = "") {
+        self.groupId = groupId
+        self.regularExpression = regularExpression
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         groupId = reader.string(false)
         regularExpression = reader.string(false)

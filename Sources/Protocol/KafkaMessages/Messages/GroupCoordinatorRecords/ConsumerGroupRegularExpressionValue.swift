@@ -14,6 +14,12 @@ package struct ConsumerGroupRegularExpressionValue: TypedMessage {
 
     package init() {}
 
+    package init(topics: [String] = [], version: Int64 = 0, timestamp: Int64 = 0) {
+        self.topics = topics
+        self.version = version
+        self.timestamp = timestamp
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         topics = reader.strings(true)
         self.version = reader.int64()

@@ -12,6 +12,10 @@ package struct ConsumerGroupTargetAssignmentMemberValue: TypedMessage {
 
     package init() {}
 
+    package init(topicPartitions: [TopicPartitions] = []) {
+        self.topicPartitions = topicPartitions
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         topicPartitions = reader.structs(true, version)
         reader.skipTags(true)
@@ -28,6 +32,11 @@ package struct ConsumerGroupTargetAssignmentMemberValue: TypedMessage {
         package var partitions: [Int32] = []
 
         package init() {}
+
+        package init(topicId: Uuid = .zero, partitions: [Int32] = []) {
+            self.topicId = topicId
+            self.partitions = partitions
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             topicId = reader.uuid()

@@ -12,6 +12,10 @@ package struct GroupMetadataKey: TypedMessage {
 
     package init() {}
 
+    package init(group: String = "") {
+        self.group = group
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         group = reader.string(false)
     }

@@ -18,6 +18,15 @@ package struct GroupMetadataValue: TypedMessage {
 
     package init() {}
 
+    package init(protocolType: String = "", generation: Int32 = 0, `protocol`: String? = "", leader: String? = "", currentStateTimestamp: Int64 = -1, members: [Members] = []) {
+        self.protocolType = protocolType
+        self.generation = generation
+        self.`protocol` = `protocol`
+        self.leader = leader
+        self.currentStateTimestamp = currentStateTimestamp
+        self.members = members
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         let flexible = version >= 4
         protocolType = reader.string(flexible)
@@ -58,6 +67,17 @@ package struct GroupMetadataValue: TypedMessage {
         package var assignment: [UInt8] = []
 
         package init() {}
+
+        package init(memberId: String = "", groupInstanceId: String? = nil, clientId: String = "", clientHost: String = "", rebalanceTimeout: Int32 = -1, sessionTimeout: Int32 = 0, subscription: [UInt8] = [], assignment: [UInt8] = []) {
+            self.memberId = memberId
+            self.groupInstanceId = groupInstanceId
+            self.clientId = clientId
+            self.clientHost = clientHost
+            self.rebalanceTimeout = rebalanceTimeout
+            self.sessionTimeout = sessionTimeout
+            self.subscription = subscription
+            self.assignment = assignment
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             let flexible = version >= 4

@@ -14,6 +14,12 @@ package struct LegacyOffsetCommitValue: TypedMessage {
 
     package init() {}
 
+    package init(offset: Int64 = 0, metadata: String = "", commitTimestamp: Int64 = 0) {
+        self.offset = offset
+        self.metadata = metadata
+        self.commitTimestamp = commitTimestamp
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         offset = reader.int64()
         metadata = reader.string(false)

@@ -14,6 +14,12 @@ package struct OffsetCommitKey: TypedMessage {
 
     package init() {}
 
+    package init(group: String = "", topic: String = "", partition: Int32 = 0) {
+        self.group = group
+        self.topic = topic
+        self.partition = partition
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         group = reader.string(false)
         topic = reader.string(false)

@@ -20,6 +20,15 @@ package struct OffsetCommitValue: TypedMessage {
 
     package init() {}
 
+    package init(offset: Int64 = 0, leaderEpoch: Int32 = -1, metadata: String = "", commitTimestamp: Int64 = 0, expireTimestamp: Int64 = -1, topicId: Uuid = .zero) {
+        self.offset = offset
+        self.leaderEpoch = leaderEpoch
+        self.metadata = metadata
+        self.commitTimestamp = commitTimestamp
+        self.expireTimestamp = expireTimestamp
+        self.topicId = topicId
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         let flexible = version >= 4
         offset = reader.int64()

@@ -15,6 +15,13 @@ package struct ShareGroupCurrentMemberAssignmentValue: TypedMessage {
 
     package init() {}
 
+    package init(memberEpoch: Int32 = 0, previousMemberEpoch: Int32 = 0, state: Int8 = 0, assignedPartitions: [AssignedPartitions] = []) {
+        self.memberEpoch = memberEpoch
+        self.previousMemberEpoch = previousMemberEpoch
+        self.state = state
+        self.assignedPartitions = assignedPartitions
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         memberEpoch = reader.int32()
         previousMemberEpoch = reader.int32()
@@ -37,6 +44,11 @@ package struct ShareGroupCurrentMemberAssignmentValue: TypedMessage {
         package var partitions: [Int32] = []
 
         package init() {}
+
+        package init(topicId: Uuid = .zero, partitions: [Int32] = []) {
+            self.topicId = topicId
+            self.partitions = partitions
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             topicId = reader.uuid()

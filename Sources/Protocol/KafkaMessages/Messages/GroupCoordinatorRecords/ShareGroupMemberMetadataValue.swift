@@ -15,6 +15,13 @@ package struct ShareGroupMemberMetadataValue: TypedMessage {
 
     package init() {}
 
+    package init(rackId: String? = "", clientId: String = "", clientHost: String = "", subscribedTopicNames: [String] = []) {
+        self.rackId = rackId
+        self.clientId = clientId
+        self.clientHost = clientHost
+        self.subscribedTopicNames = subscribedTopicNames
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         rackId = reader.optionalString(true, nullable: true)
         clientId = reader.string(true)

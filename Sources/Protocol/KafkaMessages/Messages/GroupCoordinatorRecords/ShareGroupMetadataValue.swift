@@ -13,6 +13,11 @@ package struct ShareGroupMetadataValue: TypedMessage {
 
     package init() {}
 
+    package init(epoch: Int32 = 0, metadataHash: Int64 = 0) {
+        self.epoch = epoch
+        self.metadataHash = metadataHash
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         epoch = reader.int32()
         metadataHash = reader.int64()

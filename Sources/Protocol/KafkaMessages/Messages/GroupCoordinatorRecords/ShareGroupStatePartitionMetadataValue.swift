@@ -14,6 +14,12 @@ package struct ShareGroupStatePartitionMetadataValue: TypedMessage {
 
     package init() {}
 
+    package init(initializingTopics: [InitializingTopics] = [], initializedTopics: [InitializedTopics] = [], deletingTopics: [DeletingTopics] = []) {
+        self.initializingTopics = initializingTopics
+        self.initializedTopics = initializedTopics
+        self.deletingTopics = deletingTopics
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         initializingTopics = reader.structs(true, version)
         initializedTopics = reader.structs(true, version)
@@ -36,6 +42,13 @@ package struct ShareGroupStatePartitionMetadataValue: TypedMessage {
         package var subscribedMs: Int64 = 0
 
         package init() {}
+
+        package init(topicId: Uuid = .zero, topicName: String = "", partitions: [Int32] = [], subscribedMs: Int64 = 0) {
+            self.topicId = topicId
+            self.topicName = topicName
+            self.partitions = partitions
+            self.subscribedMs = subscribedMs
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             topicId = reader.uuid()
@@ -71,6 +84,12 @@ package struct ShareGroupStatePartitionMetadataValue: TypedMessage {
 
         package init() {}
 
+        package init(topicId: Uuid = .zero, topicName: String = "", partitions: [Int32] = []) {
+            self.topicId = topicId
+            self.topicName = topicName
+            self.partitions = partitions
+        }
+
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             topicId = reader.uuid()
             topicName = reader.string(true)
@@ -92,6 +111,11 @@ package struct ShareGroupStatePartitionMetadataValue: TypedMessage {
         package var topicName: String = ""
 
         package init() {}
+
+        package init(topicId: Uuid = .zero, topicName: String = "") {
+            self.topicId = topicId
+            self.topicName = topicName
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             topicId = reader.uuid()

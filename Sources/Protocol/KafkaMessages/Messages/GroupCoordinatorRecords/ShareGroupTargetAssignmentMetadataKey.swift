@@ -12,6 +12,10 @@ package struct ShareGroupTargetAssignmentMetadataKey: TypedMessage {
 
     package init() {}
 
+    package init(groupId: String = "") {
+        self.groupId = groupId
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         groupId = reader.string(false)
     }

@@ -13,6 +13,11 @@ package struct ShareGroupTargetAssignmentMetadataValue: TypedMessage {
 
     package init() {}
 
+    package init(assignmentEpoch: Int32 = 0, assignmentTimestamp: Int64 = 0) {
+        self.assignmentEpoch = assignmentEpoch
+        self.assignmentTimestamp = assignmentTimestamp
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         assignmentEpoch = reader.int32()
         var tags = reader.tags()

@@ -20,6 +20,18 @@ package struct StreamsGroupCurrentMemberAssignmentValue: TypedMessage {
 
     package init() {}
 
+    package init(memberEpoch: Int32 = 0, previousMemberEpoch: Int32 = 0, state: Int8 = 0, activeTasks: [StreamsTaskEpochs] = [], standbyTasks: [StreamsTaskEpochs] = [], warmupTasks: [StreamsTaskEpochs] = [], activeTasksPendingRevocation: [StreamsTaskEpochs] = [], standbyTasksPendingRevocation: [StreamsTaskEpochs] = [], warmupTasksPendingRevocation: [StreamsTaskEpochs] = []) {
+        self.memberEpoch = memberEpoch
+        self.previousMemberEpoch = previousMemberEpoch
+        self.state = state
+        self.activeTasks = activeTasks
+        self.standbyTasks = standbyTasks
+        self.warmupTasks = warmupTasks
+        self.activeTasksPendingRevocation = activeTasksPendingRevocation
+        self.standbyTasksPendingRevocation = standbyTasksPendingRevocation
+        self.warmupTasksPendingRevocation = warmupTasksPendingRevocation
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         memberEpoch = reader.int32()
         previousMemberEpoch = reader.int32()

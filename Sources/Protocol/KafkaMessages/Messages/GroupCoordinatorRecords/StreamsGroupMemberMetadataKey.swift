@@ -13,6 +13,11 @@ package struct StreamsGroupMemberMetadataKey: TypedMessage {
 
     package init() {}
 
+    package init(groupId: String = "", memberId: String = "") {
+        self.groupId = groupId
+        self.memberId = memberId
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         groupId = reader.string(false)
         memberId = reader.string(false)

@@ -20,6 +20,18 @@ package struct StreamsGroupMemberMetadataValue: TypedMessage {
 
     package init() {}
 
+    package init(instanceId: String? = "", rackId: String? = "", clientId: String = "", clientHost: String = "", rebalanceTimeoutMs: Int32 = -1, topologyEpoch: Int32 = 0, processId: String = "", userEndpoint: StreamsEndpoint? = nil, clientTags: [StreamsKeyValue] = []) {
+        self.instanceId = instanceId
+        self.rackId = rackId
+        self.clientId = clientId
+        self.clientHost = clientHost
+        self.rebalanceTimeoutMs = rebalanceTimeoutMs
+        self.topologyEpoch = topologyEpoch
+        self.processId = processId
+        self.userEndpoint = userEndpoint
+        self.clientTags = clientTags
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         instanceId = reader.optionalString(true, nullable: true)
         rackId = reader.optionalString(true, nullable: true)

@@ -17,6 +17,15 @@ package struct StreamsGroupMetadataValue: TypedMessage {
 
     package init() {}
 
+    package init(epoch: Int32 = 0, metadataHash: Int64 = 0, validatedTopologyEpoch: Int32 = -1, lastAssignmentConfigs: [StreamsKeyValue]? = nil, storedDescriptionTopologyEpoch: Int32 = -1, failedDescriptionTopologyEpoch: Int32 = -1) {
+        self.epoch = epoch
+        self.metadataHash = metadataHash
+        self.validatedTopologyEpoch = validatedTopologyEpoch
+        self.lastAssignmentConfigs = lastAssignmentConfigs
+        self.storedDescriptionTopologyEpoch = storedDescriptionTopologyEpoch
+        self.failedDescriptionTopologyEpoch = failedDescriptionTopologyEpoch
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         epoch = reader.int32()
         metadataHash = reader.int64()

@@ -14,6 +14,12 @@ package struct StreamsGroupTargetAssignmentMemberValue: TypedMessage {
 
     package init() {}
 
+    package init(activeTasks: [StreamsTaskIds] = [], standbyTasks: [StreamsTaskIds] = [], warmupTasks: [StreamsTaskIds] = []) {
+        self.activeTasks = activeTasks
+        self.standbyTasks = standbyTasks
+        self.warmupTasks = warmupTasks
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         activeTasks = reader.structs(true, version)
         standbyTasks = reader.structs(true, version)

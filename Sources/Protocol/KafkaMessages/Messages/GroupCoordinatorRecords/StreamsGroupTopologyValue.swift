@@ -13,6 +13,11 @@ package struct StreamsGroupTopologyValue: TypedMessage {
 
     package init() {}
 
+    package init(epoch: Int32 = 0, subtopologies: [StreamsSubtopology] = []) {
+        self.epoch = epoch
+        self.subtopologies = subtopologies
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         epoch = reader.int32()
         subtopologies = reader.structs(true, version)

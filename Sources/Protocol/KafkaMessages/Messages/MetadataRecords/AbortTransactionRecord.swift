@@ -12,6 +12,10 @@ package struct AbortTransactionRecord: TypedMessage {
 
     package init() {}
 
+    package init(reason: String? = nil) {
+        self.reason = reason
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         var tags = reader.tags()
         while let tag = reader.next(&tags) {

@@ -21,6 +21,19 @@ package struct AccessControlEntryRecord: TypedMessage {
 
     package init() {}
 
+    package init(id: Uuid = .zero, resourceType: Int8 = 0, resourceName: String = "", patternType: Int8 = 0, principal: String = "", host: String = "", operation: Int8 = 0, permissionType: Int8 = 0, isAwake: Bool = false, isDormant: Bool = false) {
+        self.id = id
+        self.resourceType = resourceType
+        self.resourceName = resourceName
+        self.patternType = patternType
+        self.principal = principal
+        self.host = host
+        self.operation = operation
+        self.permissionType = permissionType
+        self.isAwake = isAwake
+        self.isDormant = isDormant
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         id = reader.uuid()
         resourceType = reader.int8()

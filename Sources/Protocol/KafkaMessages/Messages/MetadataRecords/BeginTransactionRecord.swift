@@ -12,6 +12,10 @@ package struct BeginTransactionRecord: TypedMessage {
 
     package init() {}
 
+    package init(name: String? = nil) {
+        self.name = name
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         var tags = reader.tags()
         while let tag = reader.next(&tags) {

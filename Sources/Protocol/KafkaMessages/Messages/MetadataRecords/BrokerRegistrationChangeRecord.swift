@@ -21,6 +21,16 @@ package struct BrokerRegistrationChangeRecord: TypedMessage {
 
     package init() {}
 
+    package init(brokerId: Int32 = 0, brokerEpoch: Int64 = 0, fenced: Int8 = 0, inControlledShutdown: Int8 = 0, logDirs: [Uuid] = [], cordonedLogDirs: [Uuid]? = nil, storedOffset: Int64 = -1) {
+        self.brokerId = brokerId
+        self.brokerEpoch = brokerEpoch
+        self.fenced = fenced
+        self.inControlledShutdown = inControlledShutdown
+        self.logDirs = logDirs
+        self.cordonedLogDirs = cordonedLogDirs
+        self.storedOffset = storedOffset
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         brokerId = reader.int32()
         brokerEpoch = reader.int64()

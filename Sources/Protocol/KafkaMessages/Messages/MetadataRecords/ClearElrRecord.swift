@@ -12,6 +12,10 @@ package struct ClearElrRecord: TypedMessage {
 
     package init() {}
 
+    package init(topicName: String = "") {
+        self.topicName = topicName
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         topicName = reader.string(true)
         reader.skipTags(true)

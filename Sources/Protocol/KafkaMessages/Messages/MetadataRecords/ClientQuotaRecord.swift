@@ -15,6 +15,13 @@ package struct ClientQuotaRecord: TypedMessage {
 
     package init() {}
 
+    package init(entity: [Entity] = [], key: String = "", value: Double = 0, remove: Bool = false) {
+        self.entity = entity
+        self.key = key
+        self.value = value
+        self.remove = remove
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         entity = reader.structs(true, version)
         key = reader.string(true)
@@ -37,6 +44,11 @@ package struct ClientQuotaRecord: TypedMessage {
         package var entityName: String? = ""
 
         package init() {}
+
+        package init(entityType: String = "", entityName: String? = "") {
+            self.entityType = entityType
+            self.entityName = entityName
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             entityType = reader.string(true)

@@ -15,6 +15,13 @@ package struct ConfigRecord: TypedMessage {
 
     package init() {}
 
+    package init(resourceType: Int8 = 0, resourceName: String = "", name: String = "", value: String? = "") {
+        self.resourceType = resourceType
+        self.resourceName = resourceName
+        self.name = name
+        self.value = value
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         resourceType = reader.int8()
         resourceName = reader.string(true)

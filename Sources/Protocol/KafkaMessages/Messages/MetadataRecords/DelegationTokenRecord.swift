@@ -18,6 +18,16 @@ package struct DelegationTokenRecord: TypedMessage {
 
     package init() {}
 
+    package init(owner: String = "", requester: String = "", renewers: [String] = [], issueTimestamp: Int64 = 0, maxTimestamp: Int64 = 0, expirationTimestamp: Int64 = 0, tokenId: String = "") {
+        self.owner = owner
+        self.requester = requester
+        self.renewers = renewers
+        self.issueTimestamp = issueTimestamp
+        self.maxTimestamp = maxTimestamp
+        self.expirationTimestamp = expirationTimestamp
+        self.tokenId = tokenId
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         owner = reader.string(true)
         requester = reader.string(true)

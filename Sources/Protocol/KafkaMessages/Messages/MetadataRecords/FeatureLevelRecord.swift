@@ -14,6 +14,12 @@ package struct FeatureLevelRecord: TypedMessage {
 
     package init() {}
 
+    package init(name: String = "", featureLevel: Int16 = 0, birth: Birth = Birth()) {
+        self.name = name
+        self.featureLevel = featureLevel
+        self.birth = birth
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         name = reader.string(true)
         featureLevel = reader.int16()
@@ -43,6 +49,11 @@ package struct FeatureLevelRecord: TypedMessage {
         package var offset: Int64 = 0
 
         package init() {}
+
+        package init(id: Uuid = .zero, offset: Int64 = 0) {
+            self.id = id
+            self.offset = offset
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             id = reader.uuid()

@@ -26,6 +26,24 @@ package struct LakeTableRecord: TypedMessage {
 
     package init() {}
 
+    package init(tableId: Uuid = .zero, topicId: Uuid = .zero, topicName: String = "", name: String = "", state: Int8 = 0, location: String = "", version: Int64 = 0, metadataKey: String = "", nextOffsets: [Int64] = [], lastEpochs: [Int32] = [], epochEnds: String = "", shape: Int8 = 0, hadNamesake: Bool = false, erasureCount: Int32 = 0, isWidened: Bool = false) {
+        self.tableId = tableId
+        self.topicId = topicId
+        self.topicName = topicName
+        self.name = name
+        self.state = state
+        self.location = location
+        self.version = version
+        self.metadataKey = metadataKey
+        self.nextOffsets = nextOffsets
+        self.lastEpochs = lastEpochs
+        self.epochEnds = epochEnds
+        self.shape = shape
+        self.hadNamesake = hadNamesake
+        self.erasureCount = erasureCount
+        self.isWidened = isWidened
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         tableId = reader.uuid()
         topicId = reader.uuid()

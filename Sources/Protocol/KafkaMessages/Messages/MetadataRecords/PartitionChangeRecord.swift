@@ -33,6 +33,28 @@ package struct PartitionChangeRecord: TypedMessage {
 
     package init() {}
 
+    package init(partitionId: Int32 = -1, topicId: Uuid = .zero, isr: [Int32]? = nil, leader: Int32 = -2, replicas: [Int32]? = nil, removingReplicas: [Int32]? = nil, addingReplicas: [Int32]? = nil, leaderRecoveryState: Int8 = -1, directories: [Uuid]? = nil, eligibleLeaderReplicas: [Int32]? = nil, lastKnownElr: [Int32]? = nil, tierPointer: [UInt8]? = nil, formerMembers: [Int32]? = nil, uncleanEpoch: Int32 = -1, disputedLeader: Int32 = -2, missingDirs: [Uuid]? = nil, lossCount: Int32 = -1, diskless: [UInt8]? = nil, openedEpoch: Int32 = -1) {
+        self.partitionId = partitionId
+        self.topicId = topicId
+        self.isr = isr
+        self.leader = leader
+        self.replicas = replicas
+        self.removingReplicas = removingReplicas
+        self.addingReplicas = addingReplicas
+        self.leaderRecoveryState = leaderRecoveryState
+        self.directories = directories
+        self.eligibleLeaderReplicas = eligibleLeaderReplicas
+        self.lastKnownElr = lastKnownElr
+        self.tierPointer = tierPointer
+        self.formerMembers = formerMembers
+        self.uncleanEpoch = uncleanEpoch
+        self.disputedLeader = disputedLeader
+        self.missingDirs = missingDirs
+        self.lossCount = lossCount
+        self.diskless = diskless
+        self.openedEpoch = openedEpoch
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         partitionId = reader.int32()
         topicId = reader.uuid()

@@ -35,6 +35,30 @@ package struct PartitionRecord: TypedMessage {
 
     package init() {}
 
+    package init(partitionId: Int32 = -1, topicId: Uuid = .zero, replicas: [Int32] = [], isr: [Int32] = [], removingReplicas: [Int32] = [], addingReplicas: [Int32] = [], leader: Int32 = -1, leaderRecoveryState: Int8 = 0, leaderEpoch: Int32 = -1, partitionEpoch: Int32 = -1, directories: [Uuid] = [], eligibleLeaderReplicas: [Int32]? = nil, lastKnownElr: [Int32]? = nil, tierPointer: [UInt8]? = nil, formerMembers: [Int32] = [], uncleanEpoch: Int32 = -1, disputedLeader: Int32 = -1, missingDirs: [Uuid] = [], lossCount: Int32 = 0, diskless: [UInt8]? = nil, openedEpoch: Int32 = -1) {
+        self.partitionId = partitionId
+        self.topicId = topicId
+        self.replicas = replicas
+        self.isr = isr
+        self.removingReplicas = removingReplicas
+        self.addingReplicas = addingReplicas
+        self.leader = leader
+        self.leaderRecoveryState = leaderRecoveryState
+        self.leaderEpoch = leaderEpoch
+        self.partitionEpoch = partitionEpoch
+        self.directories = directories
+        self.eligibleLeaderReplicas = eligibleLeaderReplicas
+        self.lastKnownElr = lastKnownElr
+        self.tierPointer = tierPointer
+        self.formerMembers = formerMembers
+        self.uncleanEpoch = uncleanEpoch
+        self.disputedLeader = disputedLeader
+        self.missingDirs = missingDirs
+        self.lossCount = lossCount
+        self.diskless = diskless
+        self.openedEpoch = openedEpoch
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         partitionId = reader.int32()
         topicId = reader.uuid()

@@ -14,6 +14,12 @@ package struct ProducerIdsRecord: TypedMessage {
 
     package init() {}
 
+    package init(brokerId: Int32 = 0, brokerEpoch: Int64 = -1, nextProducerId: Int64 = 0) {
+        self.brokerId = brokerId
+        self.brokerEpoch = brokerEpoch
+        self.nextProducerId = nextProducerId
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         brokerId = reader.int32()
         brokerEpoch = reader.int64()

@@ -31,6 +31,25 @@ package struct RegisterBrokerRecord: TypedMessage {
 
     package init() {}
 
+    package init(brokerId: Int32 = 0, isMigratingZkBroker: Bool = false, incarnationId: Uuid = .zero, brokerEpoch: Int64 = 0, endPoints: [EndPoints] = [], features: [Features] = [], rack: String? = "", fenced: Bool = true, inControlledShutdown: Bool = false, logDirs: [Uuid] = [], cordonedLogDirs: [Uuid]? = nil, servedEpoch: Int64 = -1, servedDirs: [Uuid] = [], storedOffset: Int64 = -1, relayPorts: String = "", settings: [String] = []) {
+        self.brokerId = brokerId
+        self.isMigratingZkBroker = isMigratingZkBroker
+        self.incarnationId = incarnationId
+        self.brokerEpoch = brokerEpoch
+        self.endPoints = endPoints
+        self.features = features
+        self.rack = rack
+        self.fenced = fenced
+        self.inControlledShutdown = inControlledShutdown
+        self.logDirs = logDirs
+        self.cordonedLogDirs = cordonedLogDirs
+        self.servedEpoch = servedEpoch
+        self.servedDirs = servedDirs
+        self.storedOffset = storedOffset
+        self.relayPorts = relayPorts
+        self.settings = settings
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         brokerId = reader.int32()
         if version >= 2 {
@@ -121,6 +140,13 @@ package struct RegisterBrokerRecord: TypedMessage {
 
         package init() {}
 
+        package init(name: String = "", host: String = "", port: UInt16 = 0, securityProtocol: Int16 = 0) {
+            self.name = name
+            self.host = host
+            self.port = port
+            self.securityProtocol = securityProtocol
+        }
+
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             name = reader.string(true)
             host = reader.string(true)
@@ -145,6 +171,12 @@ package struct RegisterBrokerRecord: TypedMessage {
         package var maxSupportedVersion: Int16 = 0
 
         package init() {}
+
+        package init(name: String = "", minSupportedVersion: Int16 = 0, maxSupportedVersion: Int16 = 0) {
+            self.name = name
+            self.minSupportedVersion = minSupportedVersion
+            self.maxSupportedVersion = maxSupportedVersion
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             name = reader.string(true)

@@ -16,6 +16,14 @@ package struct RegisterControllerRecord: TypedMessage {
 
     package init() {}
 
+    package init(controllerId: Int32 = 0, incarnationId: Uuid = .zero, zkMigrationReady: Bool = false, endPoints: [EndPoints] = [], features: [Features] = []) {
+        self.controllerId = controllerId
+        self.incarnationId = incarnationId
+        self.zkMigrationReady = zkMigrationReady
+        self.endPoints = endPoints
+        self.features = features
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         controllerId = reader.int32()
         incarnationId = reader.uuid()
@@ -43,6 +51,13 @@ package struct RegisterControllerRecord: TypedMessage {
 
         package init() {}
 
+        package init(name: String = "", host: String = "", port: UInt16 = 0, securityProtocol: Int16 = 0) {
+            self.name = name
+            self.host = host
+            self.port = port
+            self.securityProtocol = securityProtocol
+        }
+
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             name = reader.string(true)
             host = reader.string(true)
@@ -67,6 +82,12 @@ package struct RegisterControllerRecord: TypedMessage {
         package var maxSupportedVersion: Int16 = 0
 
         package init() {}
+
+        package init(name: String = "", minSupportedVersion: Int16 = 0, maxSupportedVersion: Int16 = 0) {
+            self.name = name
+            self.minSupportedVersion = minSupportedVersion
+            self.maxSupportedVersion = maxSupportedVersion
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             name = reader.string(true)

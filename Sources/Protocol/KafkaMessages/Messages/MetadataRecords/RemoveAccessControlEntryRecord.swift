@@ -12,6 +12,10 @@ package struct RemoveAccessControlEntryRecord: TypedMessage {
 
     package init() {}
 
+    package init(id: Uuid = .zero) {
+        self.id = id
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         id = reader.uuid()
         reader.skipTags(true)

@@ -12,6 +12,10 @@ package struct RemoveDelegationTokenRecord: TypedMessage {
 
     package init() {}
 
+    package init(tokenId: String = "") {
+        self.tokenId = tokenId
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         tokenId = reader.string(true)
         reader.skipTags(true)

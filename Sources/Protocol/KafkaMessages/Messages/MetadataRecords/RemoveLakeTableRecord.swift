@@ -12,6 +12,10 @@ package struct RemoveLakeTableRecord: TypedMessage {
 
     package init() {}
 
+    package init(tableId: Uuid = .zero) {
+        self.tableId = tableId
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         tableId = reader.uuid()
         reader.skipTags(true)

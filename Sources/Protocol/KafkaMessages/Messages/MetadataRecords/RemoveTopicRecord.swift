@@ -12,6 +12,10 @@ package struct RemoveTopicRecord: TypedMessage {
 
     package init() {}
 
+    package init(topicId: Uuid = .zero) {
+        self.topicId = topicId
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         topicId = reader.uuid()
         reader.skipTags(true)

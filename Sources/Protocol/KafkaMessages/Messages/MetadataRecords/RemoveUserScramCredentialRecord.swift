@@ -13,6 +13,11 @@ package struct RemoveUserScramCredentialRecord: TypedMessage {
 
     package init() {}
 
+    package init(name: String = "", mechanism: Int8 = 0) {
+        self.name = name
+        self.mechanism = mechanism
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         name = reader.string(true)
         mechanism = reader.int8()

@@ -12,6 +12,10 @@ package struct RemoveWalRecord: TypedMessage {
 
     package init() {}
 
+    package init(walId: Uuid = .zero) {
+        self.walId = walId
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         walId = reader.uuid()
         reader.skipTags(true)

@@ -13,6 +13,11 @@ package struct TopicRecord: TypedMessage {
 
     package init() {}
 
+    package init(name: String = "", topicId: Uuid = .zero) {
+        self.name = name
+        self.topicId = topicId
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         name = reader.string(true)
         topicId = reader.uuid()

@@ -13,6 +13,11 @@ package struct UnfenceBrokerRecord: TypedMessage {
 
     package init() {}
 
+    package init(id: Int32 = 0, epoch: Int64 = 0) {
+        self.id = id
+        self.epoch = epoch
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         id = reader.int32()
         epoch = reader.int64()

@@ -13,6 +13,11 @@ package struct UnregisterBrokerRecord: TypedMessage {
 
     package init() {}
 
+    package init(brokerId: Int32 = 0, brokerEpoch: Int64 = 0) {
+        self.brokerId = brokerId
+        self.brokerEpoch = brokerEpoch
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         brokerId = reader.int32()
         brokerEpoch = reader.int64()

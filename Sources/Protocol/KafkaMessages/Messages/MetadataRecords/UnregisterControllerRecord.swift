@@ -12,6 +12,10 @@ package struct UnregisterControllerRecord: TypedMessage {
 
     package init() {}
 
+    package init(controllerId: Int32 = 0) {
+        self.controllerId = controllerId
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         controllerId = reader.int32()
         reader.skipTags(true)

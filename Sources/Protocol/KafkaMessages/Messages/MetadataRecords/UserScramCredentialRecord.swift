@@ -17,6 +17,15 @@ package struct UserScramCredentialRecord: TypedMessage {
 
     package init() {}
 
+    package init(name: String = "", mechanism: Int8 = 0, salt: [UInt8] = [], storedKey: [UInt8] = [], serverKey: [UInt8] = [], iterations: Int32 = 0) {
+        self.name = name
+        self.mechanism = mechanism
+        self.salt = salt
+        self.storedKey = storedKey
+        self.serverKey = serverKey
+        self.iterations = iterations
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         name = reader.string(true)
         mechanism = reader.int8()

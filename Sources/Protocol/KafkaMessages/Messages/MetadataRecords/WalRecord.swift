@@ -17,6 +17,15 @@ package struct WalRecord: TypedMessage {
 
     package init() {}
 
+    package init(walId: Uuid = .zero, brokerId: Int32 = 0, incarnationId: Uuid = .zero, floor: Int64 = 0, isOpen: Bool = false, seal: Int64 = -1) {
+        self.walId = walId
+        self.brokerId = brokerId
+        self.incarnationId = incarnationId
+        self.floor = floor
+        self.isOpen = isOpen
+        self.seal = seal
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         walId = reader.uuid()
         brokerId = reader.int32()

@@ -12,6 +12,10 @@ package struct ZkMigrationStateRecord: TypedMessage {
 
     package init() {}
 
+    package init(zkMigrationState: Int8 = 0) {
+        self.zkMigrationState = zkMigrationState
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         zkMigrationState = reader.int8()
         reader.skipTags(true)

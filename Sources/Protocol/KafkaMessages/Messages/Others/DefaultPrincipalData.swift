@@ -14,6 +14,13 @@ package struct DefaultPrincipalData: Message {
 
     package init() {}
 
+    package init(type: String = "", name: String = "", tokenAuthenticated: Bool = false, groups: [String] = []) {
+        self.type = type
+        self.name = name
+        self.tokenAuthenticated = tokenAuthenticated
+        self.groups = groups
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         type = reader.string(true)
         name = reader.string(true)

@@ -21,6 +21,16 @@ package struct QuorumStateData: Message {
 
     package init() {}
 
+    package init(clusterId: String = "", leaderId: Int32 = -1, leaderEpoch: Int32 = -1, votedId: Int32 = -1, votedDirectoryId: Uuid = .zero, appliedOffset: Int64 = 0, currentVoters: [CurrentVoters]? = []) {
+        self.clusterId = clusterId
+        self.leaderId = leaderId
+        self.leaderEpoch = leaderEpoch
+        self.votedId = votedId
+        self.votedDirectoryId = votedDirectoryId
+        self.appliedOffset = appliedOffset
+        self.currentVoters = currentVoters
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         if version <= 0 {
             clusterId = reader.string(true)
@@ -60,6 +70,10 @@ package struct QuorumStateData: Message {
         package var voterId: Int32 = 0
 
         package init() {}
+
+        package init(voterId: Int32 = 0) {
+            self.voterId = voterId
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             voterId = reader.int32()

@@ -14,6 +14,12 @@ package struct ShareUpdateKey: TypedMessage {
 
     package init() {}
 
+    package init(groupId: String = "", topicId: Uuid = .zero, partition: Int32 = 0) {
+        self.groupId = groupId
+        self.topicId = topicId
+        self.partition = partition
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         groupId = reader.string(false)
         topicId = reader.uuid()

@@ -18,6 +18,16 @@ package struct ShareUpdateValue: TypedMessage {
 
     package init() {}
 
+    package init(snapshotEpoch: Int32 = 0, leaderEpoch: Int32 = 0, startOffset: Int64 = 0, deliveryCompleteCount: Int32 = -1, stateBatches: [StateBatches] = [], logEpochs: [EpochStart] = [], lossCount: Int32 = -1) {
+        self.snapshotEpoch = snapshotEpoch
+        self.leaderEpoch = leaderEpoch
+        self.startOffset = startOffset
+        self.deliveryCompleteCount = deliveryCompleteCount
+        self.stateBatches = stateBatches
+        self.logEpochs = logEpochs
+        self.lossCount = lossCount
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         snapshotEpoch = reader.int32()
         leaderEpoch = reader.int32()
@@ -65,6 +75,13 @@ package struct ShareUpdateValue: TypedMessage {
         package var deliveryCount: Int16 = 0
 
         package init() {}
+
+        package init(firstOffset: Int64 = 0, lastOffset: Int64 = 0, deliveryState: Int8 = 0, deliveryCount: Int16 = 0) {
+            self.firstOffset = firstOffset
+            self.lastOffset = lastOffset
+            self.deliveryState = deliveryState
+            self.deliveryCount = deliveryCount
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             firstOffset = reader.int64()

@@ -10,6 +10,12 @@ package struct ConsumerPartitionEpochs: Fields, Equatable {
 
     package init() {}
 
+    package init(topicId: Uuid = .zero, partitions: [Int32] = [], assignmentEpochs: [Int32]? = nil) {
+        self.topicId = topicId
+        self.partitions = partitions
+        self.assignmentEpochs = assignmentEpochs
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         topicId = reader.uuid()
         partitions = reader.int32s(true)

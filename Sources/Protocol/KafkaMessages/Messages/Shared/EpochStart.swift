@@ -9,6 +9,11 @@ package struct EpochStart: Fields, Equatable {
 
     package init() {}
 
+    package init(epoch: Int32 = 0, startOffset: Int64 = 0) {
+        self.epoch = epoch
+        self.startOffset = startOffset
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         epoch = reader.int32()
         startOffset = reader.int64()

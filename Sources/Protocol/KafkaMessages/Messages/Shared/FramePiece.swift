@@ -11,6 +11,13 @@ package struct FramePiece: Fields, Equatable {
 
     package init() {}
 
+    package init(extent: Int16 = -1, start: Int32 = 0, length: Int32 = 0, plain: Records = .empty) {
+        self.extent = extent
+        self.start = start
+        self.length = length
+        self.plain = plain
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         extent = reader.int16()
         start = reader.int32()

@@ -9,6 +9,11 @@ package struct RelayedFrame: Fields, Equatable {
 
     package init() {}
 
+    package init(extents: [StoreExtent] = [], pieces: [FramePiece] = []) {
+        self.extents = extents
+        self.pieces = pieces
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         extents = reader.structs(true, version)
         pieces = reader.structs(true, version)

@@ -11,6 +11,13 @@ package struct StoreExtent: Fields, Equatable {
 
     package init() {}
 
+    package init(key: String = "", start: Int32 = 0, length: Int32 = 0, checksum: UInt32 = 0) {
+        self.key = key
+        self.start = start
+        self.length = length
+        self.checksum = checksum
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         key = reader.string(true)
         start = reader.int32()

@@ -10,6 +10,12 @@ package struct StreamsAssignment: Fields, Equatable {
 
     package init() {}
 
+    package init(activeTasks: [StreamsTaskIds] = [], standbyTasks: [StreamsTaskIds] = [], warmupTasks: [StreamsTaskIds] = []) {
+        self.activeTasks = activeTasks
+        self.standbyTasks = standbyTasks
+        self.warmupTasks = warmupTasks
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         activeTasks = reader.structs(true, version)
         standbyTasks = reader.structs(true, version)

@@ -10,6 +10,12 @@ package struct StreamsCopartitionGroup: Fields, Equatable {
 
     package init() {}
 
+    package init(sourceTopics: [Int16] = [], sourceTopicRegex: [Int16] = [], repartitionSourceTopics: [Int16] = []) {
+        self.sourceTopics = sourceTopics
+        self.sourceTopicRegex = sourceTopicRegex
+        self.repartitionSourceTopics = repartitionSourceTopics
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         sourceTopics = reader.int16s(true)
         sourceTopicRegex = reader.int16s(true)

@@ -9,6 +9,11 @@ package struct StreamsEndpoint: Fields, Equatable {
 
     package init() {}
 
+    package init(host: String = "", port: UInt16 = 0) {
+        self.host = host
+        self.port = port
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         host = reader.string(true)
         port = reader.uint16()

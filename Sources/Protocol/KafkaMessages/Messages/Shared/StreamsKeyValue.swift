@@ -9,6 +9,11 @@ package struct StreamsKeyValue: Fields, Equatable {
 
     package init() {}
 
+    package init(key: String = "", value: String = "") {
+        self.key = key
+        self.value = value
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         key = reader.string(true)
         value = reader.string(true)

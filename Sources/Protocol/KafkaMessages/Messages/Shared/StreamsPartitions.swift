@@ -9,6 +9,11 @@ package struct StreamsPartitions: Fields, Equatable {
 
     package init() {}
 
+    package init(topic: String = "", partitions: [Int32] = []) {
+        self.topic = topic
+        self.partitions = partitions
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         topic = reader.string(true)
         partitions = reader.int32s(true)

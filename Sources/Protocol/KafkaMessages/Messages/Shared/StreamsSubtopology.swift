@@ -14,6 +14,16 @@ package struct StreamsSubtopology: Fields, Equatable {
 
     package init() {}
 
+    package init(subtopologyId: String = "", sourceTopics: [String] = [], sourceTopicRegex: [String] = [], stateChangelogTopics: [StreamsTopicInfo] = [], repartitionSinkTopics: [String] = [], repartitionSourceTopics: [StreamsTopicInfo] = [], copartitionGroups: [StreamsCopartitionGroup] = []) {
+        self.subtopologyId = subtopologyId
+        self.sourceTopics = sourceTopics
+        self.sourceTopicRegex = sourceTopicRegex
+        self.stateChangelogTopics = stateChangelogTopics
+        self.repartitionSinkTopics = repartitionSinkTopics
+        self.repartitionSourceTopics = repartitionSourceTopics
+        self.copartitionGroups = copartitionGroups
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         subtopologyId = reader.string(true)
         sourceTopics = reader.strings(true)

@@ -10,6 +10,12 @@ package struct StreamsTaskEpochs: Fields, Equatable {
 
     package init() {}
 
+    package init(subtopologyId: String = "", partitions: [Int32] = [], assignmentEpochs: [Int32]? = nil) {
+        self.subtopologyId = subtopologyId
+        self.partitions = partitions
+        self.assignmentEpochs = assignmentEpochs
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         subtopologyId = reader.string(true)
         partitions = reader.int32s(true)

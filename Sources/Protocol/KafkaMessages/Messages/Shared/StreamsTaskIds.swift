@@ -9,6 +9,11 @@ package struct StreamsTaskIds: Fields, Equatable {
 
     package init() {}
 
+    package init(subtopologyId: String = "", partitions: [Int32] = []) {
+        self.subtopologyId = subtopologyId
+        self.partitions = partitions
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         subtopologyId = reader.string(true)
         partitions = reader.int32s(true)

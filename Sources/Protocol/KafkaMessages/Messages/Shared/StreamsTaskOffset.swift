@@ -10,6 +10,12 @@ package struct StreamsTaskOffset: Fields, Equatable {
 
     package init() {}
 
+    package init(subtopologyId: String = "", partition: Int32 = 0, offset: Int64 = 0) {
+        self.subtopologyId = subtopologyId
+        self.partition = partition
+        self.offset = offset
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         subtopologyId = reader.string(true)
         partition = reader.int32()

@@ -11,6 +11,13 @@ package struct StreamsTopicInfo: Fields, Equatable {
 
     package init() {}
 
+    package init(name: String = "", partitions: Int32 = 0, replicationFactor: Int16 = 0, topicConfigs: [StreamsKeyValue] = []) {
+        self.name = name
+        self.partitions = partitions
+        self.replicationFactor = replicationFactor
+        self.topicConfigs = topicConfigs
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         name = reader.string(true)
         partitions = reader.int32()

@@ -12,6 +12,10 @@ package struct TransactionLogKey: TypedMessage {
 
     package init() {}
 
+    package init(transactionalId: String = "") {
+        self.transactionalId = transactionalId
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         transactionalId = reader.string(false)
     }

@@ -28,6 +28,21 @@ package struct TransactionLogValue: TypedMessage {
 
     package init() {}
 
+    package init(producerId: Int64 = 0, previousProducerId: Int64 = -1, nextProducerId: Int64 = -1, producerEpoch: Int16 = 0, nextProducerEpoch: Int16 = -1, transactionTimeoutMs: Int32 = 0, transactionStatus: Int8 = 0, transactionPartitions: [TransactionPartitions]? = [], transactionLastUpdateTimestampMs: Int64 = 0, transactionStartTimestampMs: Int64 = 0, clientTransactionVersion: Int16 = 0, preparedTimestampMs: Int64 = -1) {
+        self.producerId = producerId
+        self.previousProducerId = previousProducerId
+        self.nextProducerId = nextProducerId
+        self.producerEpoch = producerEpoch
+        self.nextProducerEpoch = nextProducerEpoch
+        self.transactionTimeoutMs = transactionTimeoutMs
+        self.transactionStatus = transactionStatus
+        self.transactionPartitions = transactionPartitions
+        self.transactionLastUpdateTimestampMs = transactionLastUpdateTimestampMs
+        self.transactionStartTimestampMs = transactionStartTimestampMs
+        self.clientTransactionVersion = clientTransactionVersion
+        self.preparedTimestampMs = preparedTimestampMs
+    }
+
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         let flexible = version >= 1
         producerId = reader.int64()
@@ -97,6 +112,11 @@ package struct TransactionLogValue: TypedMessage {
         package var partitionIds: [Int32] = []
 
         package init() {}
+
+        package init(topic: String = "", partitionIds: [Int32] = []) {
+            self.topic = topic
+            self.partitionIds = partitionIds
+        }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             let flexible = version >= 1
