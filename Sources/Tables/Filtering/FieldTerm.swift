@@ -1,3 +1,4 @@
+import Encoding
 package import Fields
 
 /// A value as an index holds it, so that equal values have equal bytes.
@@ -19,9 +20,9 @@ package struct FieldTerm: Equatable {
     }
 
     private init(_ text: RawSpan, mayBeNumber: Bool) {
-        let number = mayBeNumber ? DecimalDigits(text) : nil
+        let number = mayBeNumber ? DecimalNumber(text) : nil
         kind = number == nil ? .text : .number
-        bytes = unsafe number?.normalForm(in: text) ?? text.withUnsafeBytes { unsafe Array($0) }
+        bytes = unsafe number?.identity ?? text.withUnsafeBytes { unsafe Array($0) }
     }
 
     /// The terms of the values that a search for a text finds.

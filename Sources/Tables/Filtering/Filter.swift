@@ -131,7 +131,7 @@ package final class Filter {
         _ text: RawSpan, _ encoding: FieldEncoding, in orders: ClosedRange<Int>,
         with literals: Range<Int>
     ) -> Bool {
-        let own = DecimalDigits(text)
+        let own = DecimalNumber(text)
         guard spend(literals.count * (own == nil ? 1 : text.byteCount)) else { return false }
         for index in literals {
             let literal = flat.literals[index]
@@ -142,7 +142,7 @@ package final class Filter {
                 case (_, .infinity(let sign)): sign
                 case (_, .number(let value)):
                     literal.short.map { value < $0 ? -1 : value > $0 ? 1 : 0 }
-                case (let number?, _): own?.order(in: text, to: number, in: literal.bytes)
+                case (let number?, _): own?.order(to: number)
                 }
             if let order, orders.contains(order) { return true }
         }

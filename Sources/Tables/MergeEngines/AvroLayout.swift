@@ -1,5 +1,6 @@
 import Avro
 import Configuration
+import Encoding
 import Fields
 import KafkaProtocol
 import SchemaClient
@@ -152,7 +153,7 @@ final class AvroLayout {
         var reader: PayloadReader = PayloadReader(unsafe value.span.bytes)
         let index: Int = try schema.branch(of: fields[place].type, in: &reader)
         switch (schema.types[index].kind, schema.types[index].logical) {
-        case (.int, _), (.long, _): return .exact(Int128(try reader.long()), scale: 0)
+        case (.int, _), (.long, _): return .exact(DecimalNumber(Int128(try reader.long())))
         case (.float, _): return .floating(Double(Float(bitPattern: try reader.fixed(UInt32.self))))
         case (.double, _): return .floating(Double(bitPattern: try reader.fixed(UInt64.self)))
         case (let kind, .decimal(_, let scale)?):
@@ -163,7 +164,8 @@ final class AvroLayout {
             guard bytes.dropLast(16).allSatisfy({ $0 == UInt8(truncatingIfNeeded: sign) }) else {
                 break
             }
-            return .exact(bytes.reduce(sign) { $0 << 8 | Int128($1) }, scale: Int(scale))
+            return .exact(
+                DecimalNumber(bytes.reduce(sign) { $0 << 8 | Int128($1) }, scale: Int(scale)))
         case (.string, _) where function != .sum: return Quantity(text: try reader.counted().array)
         default: break
         }
@@ -178,15 +180,18 @@ final class AvroLayout {
         let index: Int = try schema.branch(of: fields[place].type, in: &reader)
         var payload: [UInt8] = Array(value.prefix(reader.position))
         switch (sum, schema.types[index].kind, schema.types[index].logical) {
-        case (.exact(let digits, 0), .int, _) where Int32(exactly: digits) != nil,
-            (.exact(let digits, 0), .long, _) where Int64(exactly: digits) != nil:
-            payload.append(long: digits)
+        case (.exact(let number), .int, _), (.exact(let number), .long, _):
+            guard let whole = number.integer,
+                schema.types[index].kind == .long || Int32(exactly: whole) != nil
+            else { throw DataError(.overflow) }
+            payload.append(long: whole)
         case (.floating(let number), .float, _) where Float(number).isFinite:
             payload.append(littleEndian: UInt64(Float(number).bitPattern), count: 4)
         case (.floating(let number), .double, _):
             payload.append(littleEndian: number.bitPattern, count: 8)
-        case (.exact(let digits, let own), let kind, .decimal(let precision, let scale)?)
-        where own == scale && String(digits.magnitude).utf8.count <= precision:
+        case (.exact(let number), let kind, .decimal(let precision, let scale)?):
+            guard let digits = number.unscaled(scale: Int(scale)), number.digitCount <= precision
+            else { throw DataError(.overflow) }
             let bitCount: Int = 129 - (digits < 0 ? ~digits : digits).leadingZeroBitCount
             let count: Int = kind == .fixed ? schema.types[index].size : (bitCount + 7) / 8
             let bytes: [UInt8] = (0..<count).reversed().map {

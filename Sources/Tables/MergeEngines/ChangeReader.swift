@@ -84,10 +84,10 @@ struct ChangeReader {
         _ = reader.any(path.rawValue, in: bytes) { found in
             switch found.content {
             case .null: result = .some(nil)
-            case .integer(let number): result = .exact(Int128(number), scale: 0)
+            case .integer(let number): result = .exact(DecimalNumber(Int128(number)))
             case .floating(let number): result = .floating(number)
             case .instant(let time): result = .time(time)
-            case .timeOfDay(let time): result = .exact(time, scale: 0)
+            case .timeOfDay(let time): result = .exact(DecimalNumber(time))
             case .number, .string:
                 let isText: Bool = found.content == .string
                 _ = reader.test(found, as: .typed) { text in

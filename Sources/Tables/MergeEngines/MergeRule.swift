@@ -119,7 +119,7 @@ package final class MergeRule {
         guard given.isDelete || given.version != nil else { return .ignored }
         guard given.version != nil || remembersDeletes else { return .taken(new) }
         let known: Quantity? = try version(ofOld: old)
-        if let version = given.version, let known, try version.isOlder(than: known) {
+        if let version = given.version, let known, try version.isLess(than: known) {
             return .ignored
         }
         guard given.isDelete, remembersDeletes else { return .taken(new) }

@@ -1,47 +1,39 @@
 import Configuration
+import Encoding
 import Fields
 import SchemaCore
 
 /// The value of a field that is compared or summed.
 enum Quantity {
-    /// The digits of a number, of which `scale` stand behind the point.
-    case exact(Int128, scale: Int)
+    case exact(DecimalNumber)
     case floating(Double)
-    case text([UInt8])
+    /// A text, with its value if it is a number without an exponent.
+    case text([UInt8], DecimalNumber?)
     /// Nanoseconds since 1970.
     case time(Int128)
 
-    /// Reads a number of JSON; one with an exponent or too many digits is floating.
+    /// Reads a number of JSON; one with an exponent is floating.
     init?(number bytes: [UInt8]) { self.init(number: bytes[...]) }
 
     init?(number slice: ArraySlice<UInt8>) {
-        let text: String = String(decoding: slice, as: UTF8.self)
-        if let small = Int64(text) {
-            self = .exact(Int128(small), scale: 0)
-            return
-        }
-        let bytes: [UInt8] = Array(slice)
-        let point: Int? = bytes.firstIndex(of: UInt8(ascii: "."))
-        let rest: [UInt8] = point.map { Array(bytes[..<$0] + bytes[($0 + 1)...]) } ?? bytes
-        if let digits = Int128(String(decoding: rest, as: UTF8.self)) {
-            self = .exact(digits, scale: point.map { bytes.count - $0 - 1 } ?? 0)
-        } else if let number = Double(text), number.isFinite {
-            self = .floating(number)
-        } else {
-            return nil
-        }
+        let text: RawSpan = unsafe slice.span.bytes
+        guard let number = DecimalNumber(text) else { return nil }
+        self = text.hasExponent ? .floating(number.double) : .exact(number)
+        if case .floating(let number) = self, !number.isFinite { return nil }
     }
 
     /// A text that is a time by ISO 8601 counts as that time, whatever its zone.
     init(text bytes: [UInt8]) {
+        let text: RawSpan = unsafe bytes.span.bytes
         self =
-            unsafe TimeText.instant(bytes.span.bytes).map(Quantity.time) ?? .text(bytes)
+            TimeText.instant(text).map(Quantity.time)
+            ?? .text(bytes, text.hasExponent ? nil : DecimalNumber(text))
     }
 
     /// Reads ``header``.
     init?(header: [UInt8]) {
         switch header.first {
-        case UInt8(ascii: "'"): self = .text(Array(header.dropFirst()))
+        case UInt8(ascii: "'"): self.init(text: Array(header.dropFirst()))
         case UInt8(ascii: "@"):
             guard let time = Int128(String(decoding: header.dropFirst(), as: UTF8.self)) else {
                 return nil
@@ -54,7 +46,7 @@ enum Quantity {
     /// The stored form of a deleted row's version: a number, a time behind `@`, or a text behind an apostrophe.
     var header: [UInt8] {
         switch self {
-        case .text(let bytes): [UInt8(ascii: "'")] + bytes
+        case .text(let bytes, _): [UInt8(ascii: "'")] + bytes
         case .time(let time): Array("@\(time)".utf8)
         case .exact, .floating: Array(number.utf8)
         }
@@ -63,42 +55,24 @@ enum Quantity {
     /// Whether it is zero, the start of 1970, or an empty text.
     var isZero: Bool {
         switch self {
-        case .text(let bytes): bytes.isEmpty
+        case .text(let bytes, _): bytes.isEmpty
         case .time(let time): time == 0
         case .exact, .floating: double == 0
         }
     }
 
     /// As a number of JSON.
-    var number: String {
-        if case .text = self { preconditionFailure("a text is written as a number") }
-        guard case .exact(let digits, let scale) = self else { return "\(double ?? 0)" }
-        if scale == 0, let small = Int64(exactly: digits) { return String(small) }
-        let text: String = String(digits.magnitude)
-        let padded: String = String(repeating: "0", count: max(0, scale + 1 - text.count)) + text
-        return (digits < 0 ? "-" : "") + padded.dropLast(scale)
-            + (scale > 0 ? "." + padded.suffix(scale) : "")
+    var number: String { exact?.description ?? "\(double ?? 0)" }
+
+    private var exact: DecimalNumber? {
+        switch self {
+        case .exact(let number), .text(_, let number?): number
+        case .floating, .text, .time: nil
+        }
     }
 
     private var double: Double? {
-        switch self {
-        case .exact: Double(number)
-        case .floating(let number): number
-        case .text, .time: nil
-        }
-    }
-
-    /// Returns the unscaled values of two exact numbers at a common scale; nil if one is not exact or would overflow.
-    private func aligned(with other: Quantity) -> (Int128, Int128, scale: Int)? {
-        guard case .exact(var left, let own) = self, case .exact(var right, let scale) = other
-        else { return nil }
-        for _ in 0..<abs(own - scale) {
-            let (product, overflows) = (own < scale ? left : right).multipliedReportingOverflow(
-                by: 10)
-            guard !overflows else { return nil }
-            if own < scale { left = product } else { right = product }
-        }
-        return (left, right, max(own, scale))
+        if case .floating(let number) = self { number } else { exact?.double }
     }
 
     /// A number beside a time counts since 1970, in the unit that puts it between the years 1973 and 5138.
@@ -107,49 +81,28 @@ enum Quantity {
         guard let size = double.map(abs), size < 1e30 else { return nil }
         let unit: Int128 =
             size < 1e11 ? 1_000_000_000 : size < 1e14 ? 1_000_000 : size < 1e17 ? 1000 : 1
-        if case .exact(let digits, 0) = self { return digits * unit }
+        if let digits = exact?.unscaled(scale: 0) { return digits * unit }
         return double.map { Int128($0 * Double(unit)) }
     }
 
-    /// Compares versions, of which a number may also stand in quotation marks.
-    func isOlder(than other: Quantity) throws(DataError) -> Bool {
-        guard let left = unquoted, let right = other.unquoted else {
-            return try isLess(than: other)
-        }
-        return try left.isLess(than: right)
-    }
-
-    /// Nil for a text that is no number.
-    private var unquoted: Quantity? {
-        guard case .text(let bytes) = self else { return self }
-        return bytes.allSatisfy("-.0123456789".utf8.contains) ? Quantity(number: bytes) : nil
-    }
-
+    /// Numbers compare by value, also in quotation marks, and there they come before all other texts.
     func isLess(than other: Quantity) throws(DataError) -> Bool {
-        if let (left, right, _) = aligned(with: other) { return left < right }
+        if let left = exact, let right = other.exact { return left < right }
         switch (self, other) {
-        case (.time, _), (_, .time):
-            guard let left = nanoseconds, let right = other.nanoseconds else {
-                throw DataError(.mixedTypes)
-            }
-            return left < right
-        default: break
-        }
-        if case .text(let left) = self, case .text(let right) = other {
+        case (.text(let left, nil), .text(let right, nil)):
             return left.lexicographicallyPrecedes(right)
+        case (.text(_, let number), .text): return number != nil
+        case (.time, _), (_, .time):
+            if let left = nanoseconds, let right = other.nanoseconds { return left < right }
+        default: if let left = double, let right = other.double { return left < right }
         }
-        guard let left = double, let right = other.double else {
-            throw DataError(.mixedTypes)
-        }
-        return left < right
+        throw DataError(.mixedTypes)
     }
 
     func adding(_ other: Quantity) throws(DataError) -> Quantity {
-        if case .exact = self, case .exact = other {
-            guard let (left, right, scale) = aligned(with: other),
-                case (let sum, false) = left.addingReportingOverflow(right)
-            else { throw DataError(.overflow) }
-            return .exact(sum, scale: scale)
+        if let left = exact, let right = other.exact, left.rest == nil, right.rest == nil {
+            guard let sum = left.adding(right) else { throw DataError(.overflow) }
+            return .exact(sum)
         }
         guard let left = double, let right = other.double else {
             throw DataError(.noNumber)
@@ -157,6 +110,10 @@ enum Quantity {
         guard (left + right).isFinite else { throw DataError(.overflow) }
         return .floating(left + right)
     }
+}
+
+extension RawSpan {
+    fileprivate var hasExponent: Bool { contains("e") || contains("E") }
 }
 
 extension MergeEngine.Function {

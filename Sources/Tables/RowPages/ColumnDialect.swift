@@ -1,4 +1,5 @@
 import Arrow
+import Encoding
 import Fields
 import Filtering
 import Parquet
@@ -80,7 +81,7 @@ struct ColumnDialect: FilterParser {
 
     private mutating func number(scale: Int) -> ColumnFilter.Literal? {
         guard let text = reader.numberText(),
-            let found = unsafe Int128.floor(of: text.span.bytes, scale: scale)
+            let found = unsafe DecimalNumber(text.span.bytes)?.floor(scale: scale)
         else { return nil }
         return .integer(found.value, isExact: found.isExact)
     }

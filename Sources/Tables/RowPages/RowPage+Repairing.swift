@@ -1,4 +1,5 @@
 package import Arrow
+import Encoding
 import Fields
 import Parquet
 
@@ -73,12 +74,7 @@ extension Bound {
         case (.integer(let digits), .decimal(_, let scale)): number = "\(digits)e-\(scale)"
         case (.integer(let digits), _): number = "\(digits)"
         }
-        func digits(scale: Int) -> Int128? {
-            let text: [UInt8] = Array(number.utf8)
-            return unsafe Int128.floor(of: text.span.bytes, scale: scale).flatMap {
-                $0.isExact ? $0.value : nil
-            }
-        }
+        func digits(scale: Int) -> Int128? { DecimalNumber(number)?.unscaled(scale: scale) }
         switch new {
         case .long:
             return digits(scale: 0).flatMap { Int64(exactly: $0) == nil ? nil : .integer($0) }

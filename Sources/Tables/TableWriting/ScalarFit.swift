@@ -74,11 +74,10 @@ struct ScalarFit {
     }
 
     private func fitsDecimal(_ digits: String) -> Bool {
-        let bytes: [UInt8] = Array(digits.utf8)
         guard case .decimal(let precision, let scale) = column.field.type,
-            let (number, isExact) = unsafe Int128.floor(of: bytes.span.bytes, scale: scale)
+            let number = DecimalNumber(digits)?.unscaled(scale: scale)
         else { return false }
-        return isExact && number.magnitude < (0..<precision).reduce(1) { limit, _ in 10 * limit }
+        return number.magnitude < .ten(toThe: precision)
     }
 
     private func tooNarrow(for value: JSON) -> DataError {

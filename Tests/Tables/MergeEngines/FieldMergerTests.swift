@@ -78,6 +78,17 @@ import Testing
         #expect(key.json == #"{"n":0.3,"lo":3,"hi":5,"f":"a","o":2}"#)
     }
 
+    @Test(arguments: [("9.50", "10.25"), ("-10", "-9"), ("9", "1a"), ("1a", "9a")])
+    func `numbers in quotation marks sort by value, and before other texts`(
+        low: String, high: String
+    ) throws {
+        for texts in [[low, high], [high, low]] {
+            let key = try MergedKey("aggregate:min(lo),max(hi)")
+            for text in texts { try key.apply(#"{"lo":"\#(text)","hi":"\#(text)"}"#) }
+            #expect(key.json == #"{"lo":"\#(low)","hi":"\#(high)"}"#)
+        }
+    }
+
     @Test func `a null in a named column leaves an aggregate as it is`() throws {
         let key = try MergedKey("aggregate:sum(n)")
         try key.apply(#"{"n":1}"#)

@@ -1,4 +1,5 @@
 import Avro
+import Encoding
 import Parquet
 import SchemaCore
 

@@ -10,11 +10,11 @@ extension Cells {
         var scanner = JSONScanner(value)
         switch (step.action, scanner.peek()) {
         case (.count, "-"), (.count, "0"..."9"):
-            guard let count = try JSONNumber(&scanner).integer else { break }
+            guard let count = try DecimalNumber(&scanner).integer else { break }
             return time(count: count, step, repetition)
         case (.unscaled, "-"), (.unscaled, "0"..."9"):
             guard step.kind == .decimal else { return put(value, step.leaf, repetition) }
-            let number = try JSONNumber(&scanner)
+            let number = try DecimalNumber(&scanner)
             let digits = number.isNegative ? -Int128(number.digits) : Int128(number.digits)
             return try decimal(
                 number.isCut ? nil : digits, scale: -number.exponent, step, repetition)
@@ -30,7 +30,7 @@ extension Cells {
                 if name.spells("value"), scanner.peek() == "\"" {
                     text = scanner.string()
                 } else if name.spells("scale") {
-                    scale = (try? JSONNumber(&scanner))?.integer.flatMap { Int32(exactly: $0) }
+                    scale = (try? DecimalNumber(&scanner))?.integer.flatMap { Int32(exactly: $0) }
                 } else {
                     return unfit(step, repetition)
                 }

@@ -57,7 +57,7 @@ struct JSONColumnDecoder: ~Escapable {
             scanner.value()
             cells.put(first == "t", leaf, repetition)
         case .long where isNumber:
-            guard let number = try JSONNumber(&scanner).integer else {
+            guard let number = try DecimalNumber(&scanner).integer else {
                 throw .bad("the number is no integer of 64 bits")
             }
             if steps[index].isShort, leaf >= 0, Int32(exactly: number) == nil {
@@ -65,8 +65,8 @@ struct JSONColumnDecoder: ~Escapable {
             }
             try cells.put(long: number, steps[index], repetition)
         case .double where isNumber:
-            let number: JSONNumber = try JSONNumber(&scanner)
-            let nearest: Double = try number.double(in: scanner.bytes, isLossy: &cells.isLossy)
+            let number: DecimalNumber = try DecimalNumber(&scanner)
+            let nearest: Double = try number.double(isLossy: &cells.isLossy)
             if steps[index].keepsLongs, number.isIntegerRounded(to: nearest), number.integer != nil
             {
                 throw .bad(
@@ -77,7 +77,7 @@ struct JSONColumnDecoder: ~Escapable {
         case .float where isNumber || first == "\"":
             let number =
                 try isNumber
-                ? JSONNumber(&scanner).double(in: scanner.bytes, isLossy: &cells.isLossy) : word()
+                ? DecimalNumber(&scanner).double(isLossy: &cells.isLossy) : word()
             guard steps[index].isShort else { return cells.put(number, leaf, repetition) }
             if Float(number).isFinite != number.isFinite { cells.isLossy = true }
             cells.put(float: Float(number), steps[index], repetition)

@@ -70,8 +70,8 @@ struct VariantEncoder: ~Copyable {
             }
             value.append(contentsOf: text)
         default:
-            let number = try JSONNumber(&scanner)
-            try append(number, in: scanner.bytes)
+            let number = try DecimalNumber(&scanner)
+            try append(number)
         }
     }
 
@@ -80,7 +80,7 @@ struct VariantEncoder: ~Copyable {
     /// Only a number that is too long for a double, and at least 1, becomes a decimal.
     ///
     /// DuckDB 1.5 prints smaller decimals as invalid JSON, and crashes at 1e-18.
-    private mutating func append(_ number: JSONNumber, in json: RawSpan) throws(DataError) {
+    private mutating func append(_ number: DecimalNumber) throws(DataError) {
         let isExact = !number.isCut && -37...0 ~= number.exponent
         let digits = number.isNegative ? -Int128(number.digits) : Int128(number.digits)
         if number.exponent == 0, let whole = Int(exactly: digits), whole != 0 || !number.isNegative
@@ -96,7 +96,7 @@ struct VariantEncoder: ~Copyable {
             value.append(UInt8(-number.exponent))
             value.append(digits.byteSwapped)
         } else {
-            let double = try number.double(in: json, isLossy: &isLossy)
+            let double = try number.double(isLossy: &isLossy)
             begin(.double)
             value.append(double.bitPattern.byteSwapped)
         }

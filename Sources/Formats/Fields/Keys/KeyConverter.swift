@@ -134,7 +134,7 @@ package final class KeyConverter {
             return Int64(exactly: time / unit).map(JSON.int) ?? value
         case .unscaled, .scaled:
             var scanner = JSONScanner(text)
-            guard let number = try? JSONNumber(&scanner), scanner.finish() else { return value }
+            guard let number = try? DecimalNumber(&scanner), scanner.finish() else { return value }
             guard field.step.action == .unscaled else {
                 throw DataError(
                     "give the decimal \(field.name) as the key is printed, with its scale and its "
@@ -155,15 +155,12 @@ package final class KeyConverter {
     }
 
     /// The shortest two's complement of the digits; nil if the scale would drop one.
-    private static func unscaled(_ number: JSONNumber, scale: Int) throws(DataError) -> [UInt8]? {
-        let shift = number.exponent + scale
-        let factor = UInt128.ten(toThe: min(abs(shift), 38))
-        guard !number.isCut, shift < 0 || number.digits < .ten(toThe: 38) / factor else {
+    private static func unscaled(_ number: DecimalNumber, scale: Int) throws(DataError) -> [UInt8]?
+    {
+        guard !number.isCut, number.needed.whole + scale <= 38 else {
             throw DataError("give a decimal of more than 38 digits as the key is printed")
         }
-        guard shift >= 0 || number.digits % factor == 0 else { return nil }
-        let magnitude = Int128(shift < 0 ? number.digits / factor : number.digits * factor)
-        let whole = number.isNegative ? -magnitude : magnitude
+        guard let whole = number.unscaled(scale: scale) else { return nil }
         let last = (128 - max(whole, ~whole).leadingZeroBitCount) / 8
         return (0...last).reversed().map { UInt8(truncatingIfNeeded: whole >> (8 * $0)) }
     }

@@ -122,9 +122,7 @@ extension Column {
 extension Int64 {
     /// Reads any number of JSON, such as `1.0` or `1e3`; nil if it has a fraction, or needs more than 64 bits.
     package init?(wholeNumber text: String) {
-        let bytes: [UInt8] = Array(text.utf8)
-        guard let (number, isExact) = unsafe Int128.floor(of: bytes.span.bytes, scale: 0), isExact
-        else { return nil }
-        self.init(exactly: number)
+        guard let number = DecimalNumber(text)?.integer else { return nil }
+        self = number
     }
 }

@@ -1,3 +1,5 @@
+import Encoding
+
 /// A `double` or a `decimal`, as a type that takes the exact numbers of other types without changing them.
 package enum WiderNumber: Equatable, Sendable {
     case double
@@ -42,14 +44,5 @@ extension ColumnType {
         case .decimal(_, let scale): scale
         default: nil
         }
-    }
-}
-
-extension UInt128 {
-    /// The power must be at most 38.
-    @inlinable package static func ten(toThe power: Int) -> UInt128 {
-        var result: UInt128 = 1
-        for _ in 0..<power { result &*= 10 }
-        return result
     }
 }

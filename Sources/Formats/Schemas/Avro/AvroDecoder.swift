@@ -1,3 +1,4 @@
+import Encoding
 import SchemaCore
 
 /// Converts one Avro payload to JSON by interpreting a `StepTable`.

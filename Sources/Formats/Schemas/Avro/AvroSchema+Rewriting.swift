@@ -187,11 +187,6 @@ extension AvroSchema {
     }
 }
 
-extension DecimalNumber {
-    /// Its digits without the zeros at their end.
-    fileprivate var significant: [UInt8] { digits.reversed().drop { $0 == 0 }.reversed() }
-}
-
 extension DataError {
     fileprivate static var rounded: DataError {
         DataError("its value has more digits than the new type keeps")
@@ -213,7 +208,7 @@ extension AvroType {
         }
         let text: String = other.isDecimal ? writer.text : "\(try reader.long())"
         if kind == .double, let number = Double(text),
-            DecimalNumber("\(number)")?.significant == DecimalNumber(text)?.significant
+            DecimalNumber("\(number)") == DecimalNumber(text)
         {
             return payload.append(littleEndian: number.bitPattern, count: 8)
         }

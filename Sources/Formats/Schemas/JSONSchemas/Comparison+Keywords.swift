@@ -121,10 +121,10 @@ extension Comparison {
     private func isImplied(_ wanted: Keyword, by written: Keyword) throws(SchemaError) -> Bool {
         switch (wanted, written) {
         case (.bound(let bound), .bound(let other)):
-            try spend(bound.limit.digits.count / 8)
+            try spend((bound.limit.rest?.count ?? 0) / 8)
             return bound.covers(other)
         case (.multipleOf(let divisor), .multipleOf(let other)):
-            try spend(divisor.digits.count)
+            try spend(divisor.digitCount)
             return other.isMultiple(of: divisor)
         case (.size(let limit), .size(let other)):
             return limit.type == other.type && limit.isUpper == other.isUpper

@@ -1,6 +1,16 @@
 import Encoding
 
 extension JSON {
+    /// Nil for a value that is no number.
+    var number: DecimalNumber? {
+        switch self {
+        case .int(let number): DecimalNumber(Int128(number))
+        case .double(let number): DecimalNumber(String(number))
+        case .decimal(let text): DecimalNumber(text)
+        default: nil
+        }
+    }
+
     /// Bytes that two values share if JSON Schema calls them equal: 1 is 1.0, and members have no order.
     var identity: [UInt8] {
         var bytes: [UInt8] = []
@@ -12,7 +22,7 @@ extension JSON {
     private func appendIdentity(to bytes: inout [UInt8]) {
         switch self {
         case .null, .bool: bytes += text.utf8
-        case .int, .double, .decimal: bytes += ExactNumber(self)?.identity ?? []
+        case .int, .double, .decimal: bytes += number?.identity ?? []
         case .string(let text):
             bytes.append(UInt8(ascii: "\""))
             bytes += text.utf8

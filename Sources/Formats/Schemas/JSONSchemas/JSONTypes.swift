@@ -62,7 +62,7 @@ extension JSONTypes {
         case .decimal(let text) where text.utf8.dropFirst().allSatisfy({ 0x30...0x39 ~= $0 }):
             self = .plainInteger
         case .decimal, .double:
-            self = ExactNumber(value)?.isWhole == true ? .wholeDecimal : .fraction
+            self = value.number?.needed.scale == 0 ? .wholeDecimal : .fraction
         }
     }
 }

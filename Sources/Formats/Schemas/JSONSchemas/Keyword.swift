@@ -8,7 +8,7 @@ indirect enum Keyword {
     /// `enum` and `const`.
     case values(ValueSet)
     case bound(Bound)
-    case multipleOf(ExactNumber)
+    case multipleOf(DecimalNumber)
     case size(SizeLimit)
     case pattern(Pattern)
     /// The schemas of the first items, and that of all others.
@@ -74,11 +74,11 @@ struct ValueSet: CustomStringConvertible {
 
 /// A minimum or a maximum of numbers.
 struct Bound: CustomStringConvertible {
-    let limit: ExactNumber
+    let limit: DecimalNumber
     let isUpper: Bool
     let isExclusive: Bool
 
-    func admits(_ number: ExactNumber) -> Bool {
+    func admits(_ number: DecimalNumber) -> Bool {
         number == limit ? !isExclusive : (number < limit) == isUpper
     }
 
@@ -90,7 +90,7 @@ struct Bound: CustomStringConvertible {
 
     var description: String {
         let words = isExclusive ? ("less than", "more than") : ("at most", "at least")
-        return "\(isUpper ? words.0 : words.1) \(limit)"
+        return "\(isUpper ? words.0 : words.1) \(Name("\(limit)").printable)"
     }
 }
 

@@ -92,7 +92,7 @@ extension Keyword {
         case .type(let types): types.description
         case .values(let set): set.description
         case .bound(let bound): bound.description
-        case .multipleOf(let divisor): "a multiple of \(divisor)"
+        case .multipleOf(let divisor): "a multiple of \(Name("\(divisor)").printable)"
         case .size(let limit): limit.description
         case .pattern(let pattern): "a string that matches \(pattern.text)"
         case .uniqueItems: "unique items"

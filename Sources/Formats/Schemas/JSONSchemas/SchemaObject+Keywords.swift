@@ -67,8 +67,9 @@ extension SchemaObject {
             }
         }
         if let location = self["multipleOf"], let divisor = try number("multipleOf") {
-            let maxDigits = ExactNumber.maxDivisorDigits
-            guard divisor.isPositive, divisor.digits.count <= maxDigits else {
+            // Ten times a remainder must fit into 128 bits.
+            let maxDigits: Int = 37
+            guard divisor.sign > 0, divisor.trimmed.digitCount <= maxDigits else {
                 throw error(
                     at: location, expected: "a number above 0 of at most \(maxDigits) digits")
             }

@@ -47,15 +47,17 @@ struct SchemaObject {
         throw error(at: location, expected: "true or false")
     }
 
-    func number(_ keyword: Name) throws(SchemaError) -> ExactNumber? {
+    func number(_ keyword: Name) throws(SchemaError) -> DecimalNumber? {
         guard let location = self[keyword] else { return nil }
-        if let number = ExactNumber(value(at: location)) { return number }
+        if let number = value(at: location).number { return number }
         throw error(at: location, expected: "a number")
     }
 
     func count(_ keyword: Name) throws(SchemaError) -> Int? {
         guard let location = self[keyword] else { return nil }
-        if let count = ExactNumber(value(at: location))?.count { return count }
+        if let number = value(at: location).number, number.sign >= 0, number.needed.scale == 0 {
+            return Int(number.integer ?? .max)
+        }
         throw error(at: location, expected: "an integer of 0 or more")
     }
 

@@ -131,10 +131,10 @@ struct Validator {
             if fits { fits = set.identities.contains(try identity(of: value)) }
         case (.bound(let bound), _):
             try spend(2)
-            fits = ExactNumber(value).map { bound.admits($0) } ?? true
+            fits = value.number.map { bound.admits($0) } ?? true
         case (.multipleOf(let divisor), _):
-            try spend(2 + divisor.digits.count)
-            fits = ExactNumber(value)?.isMultiple(of: divisor) ?? true
+            try spend(2 + divisor.digitCount)
+            fits = value.number?.isMultiple(of: divisor) ?? true
         case (.pattern(let pattern), .string(let text)):
             fits = try search(text, for: pattern) ?? true
         case (.size(let limit), _):

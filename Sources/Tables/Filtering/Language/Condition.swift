@@ -1,3 +1,4 @@
+import Encoding
 import Fields
 import Security
 
@@ -63,7 +64,7 @@ struct FlatCondition {
 /// A number or a text in a filter.
 struct Literal {
     let bytes: [UInt8]
-    let number: DecimalDigits?
+    let number: DecimalNumber?
     /// Its value, if it is a number of at most 15 digits without an exponent.
     private(set) var short: Double?
     /// The text read as a point in time or as a time of day, in nanoseconds, for comparison with such a field.
@@ -74,7 +75,7 @@ struct Literal {
     init(text: [UInt8], time: (String) -> Int64?) {
         bytes = text
         number = nil
-        guard DecimalDigits(unsafe text.span.bytes) == nil else { return }
+        guard DecimalNumber(unsafe text.span.bytes) == nil else { return }
         timeOfDay = TimeText.timeOfDay(unsafe text.span.bytes)
         instant =
             TimeText.instant(unsafe text.span.bytes)
@@ -82,7 +83,7 @@ struct Literal {
     }
 
     init?(number text: [UInt8]) {
-        guard let digits = DecimalDigits(unsafe text.span.bytes) else { return nil }
+        guard let digits = DecimalNumber(unsafe text.span.bytes) else { return nil }
         bytes = text
         number = digits
         guard text.count <= 15, text.allSatisfy({ $0 <= UInt8(ascii: "9") }) else { return }

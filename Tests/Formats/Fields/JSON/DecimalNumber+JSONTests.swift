@@ -3,7 +3,7 @@ import Testing
 
 @testable import Fields
 
-struct JSONNumberTests {
+struct DecimalNumberJSONTests {
     @Test(arguments: [
         "1999", "9007199254740991", "9007199254740993", "9223372036854775807",
         "9223372036854775808",
@@ -15,8 +15,8 @@ struct JSONNumberTests {
             let bytes = Array(text.utf8)
             var scanner = unsafe JSONScanner(bytes.span.bytes)
             var isLossy = false
-            let number = try JSONNumber(&scanner)
-            let double = try unsafe number.double(in: bytes.span.bytes, isLossy: &isLossy)
+            let number = try DecimalNumber(&scanner)
+            let double = try number.double(isLossy: &isLossy)
             #expect(double == Double(text))
             #expect(number.integer == Int64(text))
         }

@@ -1,6 +1,6 @@
 import Testing
 
-@Suite struct DecimalNumberTests {
+@Suite struct DecimalNumberAvroTests {
     private static let money = "{'type':'bytes','logicalType':'decimal','precision':4,'scale':2}"
     private static let fixed =
         "{'type':'fixed','name':'F','size':10,'logicalType':'decimal','precision':23,'scale':1}"

@@ -1,7 +1,7 @@
 import JSONSchemas
 import Testing
 
-@Suite struct ExactNumberTests {
+@Suite struct KeywordTests {
     static let cases: [(String, String, String)] = [
         ("'maximum':9007199254740992", "9007199254740992", "9007199254740993"),
         ("'maximum':18446744073709551615", "1.8446744073709551615e19", "18446744073709551616"),

@@ -1,34 +1,13 @@
-import Encoding
+package import Encoding
 package import SchemaCore
 
-/// An exact decimal number, and its conversion to and from Avro's `decimal` bytes.
+/// The conversion to and from Avro's `decimal` bytes.
 ///
 /// Avro stores the unscaled number in big-endian two's complement. Bytes that are not a valid number of
 /// their type are printed as `"0x…"`, so that nothing is lost.
-package struct DecimalNumber {
+extension DecimalNumber {
     /// The maximum number of digits, limited because a conversion takes quadratic time.
-    static var maxDigits: Int { 1_000 }
-
-    private let isNegative: Bool
-    /// Values from 0 to 9, without zeros in front: zero has none.
-    private(set) var digits: [UInt8]
-    /// The number of digits after the point; negative if zeros before the point are omitted.
-    private(set) var scale: Int
-
-    init?(_ text: String) {
-        var scanner = TextScanner(text)
-        isNegative = scanner.take("-")
-        let whole = scanner.digits()
-        let fraction = scanner.take(".") ? scanner.digits() : []
-        scale = fraction.count
-        if scanner.take("eE") {
-            let sign = !scanner.take("+") && scanner.take("-") ? -1 : 1
-            guard let exponent = scanner.number(widths: 1...18) else { return nil }
-            scale -= sign * exponent
-        }
-        guard !whole.isEmpty, scanner.isAtEnd else { return nil }
-        digits = Array((whole + fraction).drop { $0 == 0 })
-    }
+    private static var maxDigits: Int { 1_000 }
 
     /// The bytes of a number or a string as a `decimal` or a `big-decimal`; nil if a digit would be lost.
     static func bytes(of value: JSON, as type: AvroType) -> [UInt8]? {
@@ -37,37 +16,25 @@ package struct DecimalNumber {
         if text.utf8.starts(with: "0x".utf8) {
             return FixedText.bytes(ofHexadecimal: Array(text.utf8.dropFirst(2)))
         }
-        guard var number = DecimalNumber(text) else { return nil }
+        guard let number = DecimalNumber(text) else { return nil }
         guard case .decimal(let precision, let scale)? = type.logical else {
-            guard number.digits.count <= maxDigits, Int32(exactly: number.scale) != nil else {
-                return nil
-            }
+            let digits: [UInt8] = number.allDigits
+            guard digits.count <= maxDigits, Int32(exactly: number.scale) != nil else { return nil }
             var bytes: [UInt8] = []
-            bytes.append(counted: number.unscaled)
+            bytes.append(counted: number.twosComplement(of: digits))
             bytes.append(long: number.scale)
             return bytes
         }
-        guard number.rescale(to: Int(scale), precision: min(Int(precision), maxDigits)) else {
-            return nil
-        }
-        let bytes = number.unscaled
-        let filling = max(type.size - bytes.count, 0)
+        let digits: [UInt8] = number.trimmed.allDigits
+        let zeros: Int = digits.isEmpty ? 0 : Int(scale) - number.trimmed.scale
+        guard zeros >= 0, digits.count + zeros <= min(Int(precision), maxDigits) else { return nil }
+        let bytes: [UInt8] = number.twosComplement(of: digits + repeatElement(0, count: zeros))
+        let filling: Int = max(type.size - bytes.count, 0)
         return [UInt8](repeating: bytes[0] < 0x80 ? 0 : 0xff, count: filling) + bytes
     }
 
-    private mutating func rescale(to wanted: Int, precision: Int) -> Bool {
-        let added = wanted - scale
-        scale = wanted
-        if digits.isEmpty { return true }
-        guard digits.count + added <= precision,
-            digits.suffix(max(-added, 0)).allSatisfy({ $0 == 0 })
-        else { return false }
-        if added < 0 { digits.removeLast(-added) } else { digits += repeatElement(0, count: added) }
-        return true
-    }
-
-    /// The digits as one whole number in as few bytes as possible.
-    private var unscaled: [UInt8] {
+    /// Digits with the sign of this number, as one whole number in as few bytes as possible.
+    private func twosComplement(of digits: [UInt8]) -> [UInt8] {
         // The lowest byte comes first here.
         var bytes = [UInt8](repeating: 0, count: digits.count / 2 + 1)
         for digit in digits {
