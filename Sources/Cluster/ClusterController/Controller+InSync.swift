@@ -77,6 +77,7 @@ extension Draft {
             return Answer(index, .ineligibleReplica)
         }
         changed.leaderRecoveryState = wanted.leaderRecoveryState
+        changed.hasLeaderAcks = wanted.hasLeaderAcks && image.clusterVersion >= 5
         let next = elections(topic).result(ofProposal: changed, from: before)
         do throws(ClusterError) {
             try change(index, of: topic, from: before, to: next)

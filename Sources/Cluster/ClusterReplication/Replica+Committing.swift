@@ -34,6 +34,7 @@ extension Replica {
         try state.withLock { state throws(ReplicaError) in
             let isCurrent: Bool = state.isLeading && state.leaderEpoch == batch.leaderEpoch
             if isCurrent, state.highWatermark >= batch.end { return false }
+            if isCurrent, batch.lacksMark, state.leadsForSession { return false }
             if let last = state.lastLed, last.epoch == batch.leaderEpoch,
                 last.endOffset >= batch.end
             {

@@ -69,6 +69,7 @@ extension Replica {
         package let partitionEpoch: Int32
         package let members: [InSyncSet.Member]
         package let recoveryState: Int8
+        package let hasLeaderAcks: Bool
     }
 
     /// Decides which change of the in-sync set is due; nil for none.
@@ -85,16 +86,19 @@ extension Replica {
                 state.isOnline || state.successors != nil
             else { return (nil, []) }
             let awaitsSync: Bool = state.endAfterSync != nil
+            let wantsMark: Bool = state.leaderAcks.isWanted(at: now)
             if state.inSync.proposal == nil,
                 let set = state.successors
                     ?? state.dueInSyncSet(maxLagMs: maxLagMs, now: now, isEligible)
+                    ?? (wantsMark == state.leaderAcks.isStored ? nil : state.inSync.members)
             {
+                state.leaderAcks.isProposed = wantsMark
                 state.inSync.propose(set, highWatermark: state.highWatermark)
             }
             guard let members = state.inSync.proposal else { return (nil, []) }
             let proposal: InSyncProposal = InSyncProposal(
                 leaderEpoch: state.leaderEpoch, partitionEpoch: state.inSync.partitionEpoch,
-                members: members, recoveryState: 0)
+                members: members, recoveryState: 0, hasLeaderAcks: state.leaderAcks.isProposed)
             // The sync alone commits nothing now, so readers do not wait for it beyond their own time.
             return (proposal, awaitsSync ? state.takeWatchers() : [])
         }
@@ -140,11 +144,14 @@ extension Replica {
                 // happens if the image still shows a recovery that is over.
                 if epoch == proposal.partitionEpoch { state.inSync.withdrawProposal() }
                 state.inSync.confirm(members, partitionEpoch: epoch)
-                return (nil, state.advance() + state.takeFollowerWatchers())
+                state.leaderAcks.isStored = proposal.hasLeaderAcks
+                return (
+                    nil, state.advance() + state.takeFollowerWatchers() + state.takeClientWatchers()
+                )
             case .rejected:
                 // The follower is not woken, so the time until its next fetch is the back-off.
                 state.inSync.withdrawProposal(asRejected: true)
-                return (state.canGrow ? .now : nil, state.advance())
+                return (state.canGrow ? .now : nil, state.advance() + state.takeClientWatchers())
             case .outdated: return (.withNextImage, state.advance())
             }
         }

@@ -18,6 +18,8 @@ package struct AppendedBatch: Sendable, Equatable {
     package let logStartOffset: Offset
     /// Whether its producer is answered only when the high watermark has passed it.
     package let mustAwaitCommit: Bool
+    /// Whether it was written with acks=1 or acks=0, and the partition lacks the mark of that (``LeaderAcks``).
+    package var lacksMark: Bool = false
 }
 
 /// The leader's append path.
@@ -152,7 +154,8 @@ extension Replica.State {
             return AppendedBatch(
                 baseOffset: appended.baseOffset, end: appended.end, leaderEpoch: leaderEpoch,
                 logAppendTime: appended.logAppendTime, logStartOffset: startOffset,
-                mustAwaitCommit: mustAwaitCommit(acks: requiredAcks))
+                mustAwaitCommit: mustAwaitCommit(acks: requiredAcks),
+                lacksMark: requiredAcks != -1 && noteLeaderAck())
         } catch {
             note(error)
             throw .log(error)

@@ -35,14 +35,16 @@ extension Replica {
             state.lossCount = image.lossCount
             let isNewEpoch = image.leaderEpoch > state.leaderEpoch
             let isChanged = image.partitionEpoch > state.inSync.partitionEpoch
+            if isChanged { state.leaderAcks.isStored = image.hasLeaderAcks }
             state.inSync.applyPartitionChange(
                 image.isr, partitionEpoch: image.partitionEpoch, replicas: image.replicas,
                 leader: broker, isNewEpoch: isNewEpoch)
             guard isNewEpoch else {
-                // A deletion may have waited for a follower that is not in sync any more, and a fetch for a switch.
+                // A deletion or a write with acks=1 may have waited for the change, and a fetch for a switch.
                 let loops =
                     state.advance()
-                    + (state.durableStart > .zero || wasPaused ? state.takeClientWatchers() : [])
+                    + (isChanged || state.durableStart > .zero || wasPaused
+                        ? state.takeClientWatchers() : [])
                 // Followers that are not in sync have to fetch again.
                 return EpochBeginning(
                     loops: isChanged ? loops + state.takeFollowerWatchers() : loops)
@@ -112,6 +114,8 @@ extension Replica.State {
     /// Begins an epoch as its leader, at the present end of the log.
     mutating func lead(in epoch: LeaderEpoch) -> [LoopWatch] {
         hasSuccessor = false
+        // The writers of the last leader come here next.
+        if leaderAcks.isStored { leaderAcks.wasWritten = true }
         log?.assignEpoch(epoch)
         log?.forgetVerifications()
         log?.limitMarksToEnd()

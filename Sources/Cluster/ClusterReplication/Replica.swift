@@ -86,6 +86,7 @@ package final class Replica: Sendable {
         let backing: Backing
         /// Who must have a record before it is committed; nobody for the metadata log, where Raft decides.
         package var inSync = InSyncSet()
+        var leaderAcks: LeaderAcks = LeaderAcks()
         /// With fewer members in sync acks=all is rejected, and nothing is committed.
         var minInsyncReplicas = 1
         /// Whether the leader was elected from outside the in-sync set, and the controller waits to hear that it leads.

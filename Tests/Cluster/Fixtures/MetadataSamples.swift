@@ -121,6 +121,7 @@ extension MetadataSample {
             record.leaderRecoveryState = 1
             record.leaderEpoch = 4
             record.partitionEpoch = 5
+            record.hasLeaderAcks = true
             record.directories = [directory, .zero, .zero]
             record.eligibleLeaderReplicas = [2]
             record.lastKnownElr = [3]

@@ -80,6 +80,12 @@ package final class InSyncProposer: Sendable {
         ]
     }
 
+    /// Asks the controller to mark a partition as written with acks=1 or acks=0.
+    package func requestMark(of replica: Replica) {
+        replica.wantLeaderAcks()
+        requestInSync([replica])
+    }
+
     /// Proposes the sets that are due, in one request.
     func requestInSync(_ replicas: [Replica]) {
         guard !replicas.isEmpty else { return }
@@ -171,7 +177,9 @@ extension AlterPartitionRequest {
             var partition: Topics.Partitions = .init(
                 partitionIndex: replica.partition.partition.rawValue,
                 leaderEpoch: proposal.leaderEpoch.rawValue,
-                leaderRecoveryState: proposal.recoveryState, partitionEpoch: proposal.partitionEpoch
+                leaderRecoveryState: proposal.recoveryState,
+                partitionEpoch: proposal.partitionEpoch,
+                hasLeaderAcks: proposal.hasLeaderAcks
             )
             partition.newIsrWithEpochs = proposal.members.map { id, memberEpoch in
                 Topics.Partitions.NewIsrWithEpochs(

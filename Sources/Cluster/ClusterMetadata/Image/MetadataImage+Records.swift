@@ -114,6 +114,7 @@ extension PartitionRecord {
         tierPointer = partition.tier?.bytes
         diskless = partition.diskless?.bytes
         openedEpoch = partition.openedEpoch.rawValue
+        hasLeaderAcks = partition.hasLeaderAcks
     }
 }
 

@@ -239,6 +239,7 @@ extension PartitionImage {
             tier: record.tierPointer.flatMap { TierPointer($0) })
         diskless = record.diskless.map { DisklessImage($0) }
         openedEpoch = LeaderEpoch(rawValue: record.openedEpoch)
+        hasLeaderAcks = record.hasLeaderAcks
     }
 
     fileprivate var hasEligibleLeaders: Bool {
@@ -262,6 +263,7 @@ extension PartitionImage {
         if record.uncleanEpoch >= 0 { uncleanEpoch = LeaderEpoch(rawValue: record.uncleanEpoch) }
         if record.openedEpoch >= 0 { openedEpoch = LeaderEpoch(rawValue: record.openedEpoch) }
         if record.lossCount >= 0 { lossCount = record.lossCount }
+        if record.hasLeaderAcks >= 0 { hasLeaderAcks = record.hasLeaderAcks == 1 }
         if record.disputedLeader != Self.sameLeader { disputedLeader = record.disputedLeader }
         missingDirectories = record.missingDirs ?? missingDirectories
         if let pointer = record.tierPointer { tier = TierPointer(pointer) }

@@ -29,6 +29,7 @@ extension PartitionChangeRecord {
         if old.uncleanEpoch != new.uncleanEpoch { uncleanEpoch = new.uncleanEpoch.rawValue }
         if old.openedEpoch != new.openedEpoch { openedEpoch = new.openedEpoch.rawValue }
         if old.lossCount != new.lossCount { lossCount = new.lossCount }
+        if old.hasLeaderAcks != new.hasLeaderAcks { hasLeaderAcks = new.hasLeaderAcks ? 1 : 0 }
         if old.disputedLeader != new.disputedLeader { disputedLeader = new.disputedLeader }
         if old.missingDirectories != new.missingDirectories { missingDirs = new.missingDirectories }
         if old.tier != new.tier { tierPointer = new.tier?.bytes ?? [] }

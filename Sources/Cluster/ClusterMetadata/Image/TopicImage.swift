@@ -115,6 +115,8 @@ package struct PartitionImage: Sendable, Equatable {
     package var diskless: DisklessImage?
     /// The first epoch after the topic was a mirror; the batches of earlier epochs are another cluster's.
     package var openedEpoch: LeaderEpoch = LeaderEpoch.none
+    /// Whether it is written with acks=1 or acks=0, so that a silent leader stays until its session ends.
+    package var hasLeaderAcks: Bool = false
 
     package init(
         replicas: [Int32], isr: [Int32], removing: [Int32] = [], adding: [Int32] = [],

@@ -176,6 +176,8 @@ package struct InSyncSet: Sendable {
     /// The other brokers that hold the partition.
     var followerIDs: [Int32] { followers.map(\.id) }
 
+    var followerCount: Int { followers.count }
+
     /// Whether a follower has so much that it can become a member: all that is committed, and all that the leader
     /// had when its epoch began (KIP-966 relies on it).
     func canJoin(_ id: Int32, highWatermark: Offset, epochStart: Offset) -> Bool {

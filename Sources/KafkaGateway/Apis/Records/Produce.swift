@@ -143,6 +143,8 @@ extension Produce {
     /// A Produce whose response is being built; with acks=all it waits until its records are committed.
     struct Pending: Waiting {
         private var timeout: RequestDeadline
+        /// When a write that waits for a mark looks again whether the controller is lost; no event tells of that.
+        private var nextLook: Instant?
         /// Whether a partition did not take its records.
         private(set) var hasRefused = false
         fileprivate(set) var context: RequestContext
@@ -178,7 +180,7 @@ extension Produce {
             response.responses.reserveCapacity(request.topicData.count)
         }
 
-        var deadline: Instant { timeout.deadline }
+        var deadline: Instant { min(timeout.deadline, nextLook ?? .distantFuture) }
 
         /// The answer needs all batches, so it watches only the last; the others are mostly committed before that.
         var watched: [ObjectIdentifier] { goals.last.map { [ObjectIdentifier($0.replica)] } ?? [] }
@@ -204,6 +206,7 @@ extension Produce {
         }
 
         mutating func finish(in loop: LoopContext) -> Reply? {
+            if acks == 1, nextLook.map(loop.isDue) ?? true { lookForController(in: loop) }
             let end = timeout.end(in: loop)
             if end != .nothing {
                 let all: [Goal] = goals
@@ -215,6 +218,14 @@ extension Produce {
                 return nil
             }
             return reply()
+        }
+
+        /// Waits for no mark after a session without a controller: it would not keep this leader either.
+        private mutating func lookForController(in loop: LoopContext) {
+            nextLook = .distantFuture
+            guard goals.contains(where: \.batch.lacksMark) else { return }
+            nextLook = loop.now.advanced(byMilliseconds: 100)
+            if loop.broker.core.hasLostController { goals.removeAll(where: \.batch.lacksMark) }
         }
 
         /// Whether the records are waited for.
@@ -392,7 +403,9 @@ extension Produce.Pending {
         entry.baseOffset = batch.baseOffset.rawValue
         entry.logAppendTimeMs = batch.logAppendTime?.rawValue ?? -1
         entry.logStartOffset = batch.logStartOffset.rawValue
-        guard batch.mustAwaitCommit else { return }
+        let awaitsMark: Bool = batch.lacksMark && context.image.clusterVersion >= 5
+        if awaitsMark { context.broker.inSync.requestMark(of: replica) }
+        guard batch.mustAwaitCommit || awaitsMark else { return }
         goals.append(
             Goal(
                 replica: replica, batch: batch, topic: position.topic, partition: position.partition

@@ -70,10 +70,11 @@ package struct AlterPartitionRequest: RequestMessage {
             package var leaderRecoveryState: Int8 = 0
             package var partitionEpoch: Int32 = 0
             package var tierPointer: [UInt8]? = nil
+            package var hasLeaderAcks: Bool = false
 
             package init() {}
 
-            package init(partitionIndex: Int32 = 0, leaderEpoch: Int32 = 0, newIsr: [Int32] = [], newIsrWithEpochs: [NewIsrWithEpochs] = [], leaderRecoveryState: Int8 = 0, partitionEpoch: Int32 = 0, tierPointer: [UInt8]? = nil) {
+            package init(partitionIndex: Int32 = 0, leaderEpoch: Int32 = 0, newIsr: [Int32] = [], newIsrWithEpochs: [NewIsrWithEpochs] = [], leaderRecoveryState: Int8 = 0, partitionEpoch: Int32 = 0, tierPointer: [UInt8]? = nil, hasLeaderAcks: Bool = false) {
                 self.partitionIndex = partitionIndex
                 self.leaderEpoch = leaderEpoch
                 self.newIsr = newIsr
@@ -81,6 +82,7 @@ package struct AlterPartitionRequest: RequestMessage {
                 self.leaderRecoveryState = leaderRecoveryState
                 self.partitionEpoch = partitionEpoch
                 self.tierPointer = tierPointer
+                self.hasLeaderAcks = hasLeaderAcks
             }
 
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
@@ -98,6 +100,7 @@ package struct AlterPartitionRequest: RequestMessage {
                 while let tag = reader.next(&tags) {
                     switch tag {
                     case 10000: tierPointer = reader.optionalBytes(true, nullable: true)
+                    case 10032: hasLeaderAcks = reader.bool()
                     default: break
                     }
                 }
@@ -118,6 +121,11 @@ package struct AlterPartitionRequest: RequestMessage {
                 if tierPointer != nil {
                     writer.begin(10000, &tags)
                     writer.optionalBytes(tierPointer, true, nullable: true)
+                    writer.end(&tags)
+                }
+                if hasLeaderAcks {
+                    writer.begin(10032, &tags)
+                    writer.bool(hasLeaderAcks)
                     writer.end(&tags)
                 }
             }

@@ -30,10 +30,11 @@ package struct PartitionChangeRecord: TypedMessage {
     package var lossCount: Int32 = -1
     package var diskless: [UInt8]? = nil
     package var openedEpoch: Int32 = -1
+    package var hasLeaderAcks: Int8 = -1
 
     package init() {}
 
-    package init(partitionId: Int32 = -1, topicId: Uuid = .zero, isr: [Int32]? = nil, leader: Int32 = -2, replicas: [Int32]? = nil, removingReplicas: [Int32]? = nil, addingReplicas: [Int32]? = nil, leaderRecoveryState: Int8 = -1, directories: [Uuid]? = nil, eligibleLeaderReplicas: [Int32]? = nil, lastKnownElr: [Int32]? = nil, tierPointer: [UInt8]? = nil, formerMembers: [Int32]? = nil, uncleanEpoch: Int32 = -1, disputedLeader: Int32 = -2, missingDirs: [Uuid]? = nil, lossCount: Int32 = -1, diskless: [UInt8]? = nil, openedEpoch: Int32 = -1) {
+    package init(partitionId: Int32 = -1, topicId: Uuid = .zero, isr: [Int32]? = nil, leader: Int32 = -2, replicas: [Int32]? = nil, removingReplicas: [Int32]? = nil, addingReplicas: [Int32]? = nil, leaderRecoveryState: Int8 = -1, directories: [Uuid]? = nil, eligibleLeaderReplicas: [Int32]? = nil, lastKnownElr: [Int32]? = nil, tierPointer: [UInt8]? = nil, formerMembers: [Int32]? = nil, uncleanEpoch: Int32 = -1, disputedLeader: Int32 = -2, missingDirs: [Uuid]? = nil, lossCount: Int32 = -1, diskless: [UInt8]? = nil, openedEpoch: Int32 = -1, hasLeaderAcks: Int8 = -1) {
         self.partitionId = partitionId
         self.topicId = topicId
         self.isr = isr
@@ -53,6 +54,7 @@ package struct PartitionChangeRecord: TypedMessage {
         self.lossCount = lossCount
         self.diskless = diskless
         self.openedEpoch = openedEpoch
+        self.hasLeaderAcks = hasLeaderAcks
     }
 
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
@@ -78,6 +80,7 @@ package struct PartitionChangeRecord: TypedMessage {
             case 10024: lossCount = reader.int32()
             case 10025: diskless = reader.optionalBytes(true, nullable: true)
             case 10030: openedEpoch = reader.int32()
+            case 10032: hasLeaderAcks = reader.int8()
             default: break
             }
         }
@@ -170,6 +173,11 @@ package struct PartitionChangeRecord: TypedMessage {
         if openedEpoch != -1 {
             writer.begin(10030, &tags)
             writer.int32(openedEpoch)
+            writer.end(&tags)
+        }
+        if hasLeaderAcks != -1 {
+            writer.begin(10032, &tags)
+            writer.int8(hasLeaderAcks)
             writer.end(&tags)
         }
     }

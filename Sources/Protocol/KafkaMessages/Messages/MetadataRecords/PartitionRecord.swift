@@ -32,10 +32,11 @@ package struct PartitionRecord: TypedMessage {
     package var lossCount: Int32 = 0
     package var diskless: [UInt8]? = nil
     package var openedEpoch: Int32 = -1
+    package var hasLeaderAcks: Bool = false
 
     package init() {}
 
-    package init(partitionId: Int32 = -1, topicId: Uuid = .zero, replicas: [Int32] = [], isr: [Int32] = [], removingReplicas: [Int32] = [], addingReplicas: [Int32] = [], leader: Int32 = -1, leaderRecoveryState: Int8 = 0, leaderEpoch: Int32 = -1, partitionEpoch: Int32 = -1, directories: [Uuid] = [], eligibleLeaderReplicas: [Int32]? = nil, lastKnownElr: [Int32]? = nil, tierPointer: [UInt8]? = nil, formerMembers: [Int32] = [], uncleanEpoch: Int32 = -1, disputedLeader: Int32 = -1, missingDirs: [Uuid] = [], lossCount: Int32 = 0, diskless: [UInt8]? = nil, openedEpoch: Int32 = -1) {
+    package init(partitionId: Int32 = -1, topicId: Uuid = .zero, replicas: [Int32] = [], isr: [Int32] = [], removingReplicas: [Int32] = [], addingReplicas: [Int32] = [], leader: Int32 = -1, leaderRecoveryState: Int8 = 0, leaderEpoch: Int32 = -1, partitionEpoch: Int32 = -1, directories: [Uuid] = [], eligibleLeaderReplicas: [Int32]? = nil, lastKnownElr: [Int32]? = nil, tierPointer: [UInt8]? = nil, formerMembers: [Int32] = [], uncleanEpoch: Int32 = -1, disputedLeader: Int32 = -1, missingDirs: [Uuid] = [], lossCount: Int32 = 0, diskless: [UInt8]? = nil, openedEpoch: Int32 = -1, hasLeaderAcks: Bool = false) {
         self.partitionId = partitionId
         self.topicId = topicId
         self.replicas = replicas
@@ -57,6 +58,7 @@ package struct PartitionRecord: TypedMessage {
         self.lossCount = lossCount
         self.diskless = diskless
         self.openedEpoch = openedEpoch
+        self.hasLeaderAcks = hasLeaderAcks
     }
 
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
@@ -86,6 +88,7 @@ package struct PartitionRecord: TypedMessage {
             case 10024: lossCount = reader.int32()
             case 10025: diskless = reader.optionalBytes(true, nullable: true)
             case 10030: openedEpoch = reader.int32()
+            case 10032: hasLeaderAcks = reader.bool()
             default: break
             }
         }
@@ -158,6 +161,11 @@ package struct PartitionRecord: TypedMessage {
         if openedEpoch != -1 {
             writer.begin(10030, &tags)
             writer.int32(openedEpoch)
+            writer.end(&tags)
+        }
+        if hasLeaderAcks {
+            writer.begin(10032, &tags)
+            writer.bool(hasLeaderAcks)
             writer.end(&tags)
         }
     }
