@@ -1,11 +1,11 @@
-import Encoding
-import SchemaCore
+package import Encoding
+package import SchemaCore
 
 /// Converts one JSON value to an Avro payload.
 ///
 /// The encoder walks the value and the schema together. It takes missing fields from their defaults,
 /// and lets `UnionChoice` find the branch of a union for a value that does not name one.
-struct AvroEncoder {
+package struct AvroEncoder {
     private let types: [AvroType]
     private let unions: [UnionChoice?]
     /// Whether a string for `bytes` or `fixed` has one character for each byte, whatever their logical type.
@@ -18,6 +18,20 @@ struct AvroEncoder {
         self.types = types
         self.unions = unions
         self.isStandard = isStandard
+    }
+
+    /// Creates an encoder for values of any type of a schema.
+    package init(_ schema: AvroSchema) {
+        types = schema.types
+        unions = types.map { $0.kind == .union ? UnionChoice($0, in: schema.types) : nil }
+        isStandard = false
+    }
+
+    /// Returns the payload of one value, which has a budget of its own.
+    package func payload(of value: JSON, as index: Int) throws(DataError) -> [UInt8] {
+        var own: AvroEncoder = self
+        try own.write(value, as: index, depth: 0)
+        return own.payload
     }
 
     /// Appends a value that lies inside `depth` arrays and objects.
@@ -209,7 +223,7 @@ struct AvroEncoder {
 }
 
 extension DataError {
-    static var tooDeep: DataError {
+    package static var tooDeep: DataError {
         DataError("the value nests deeper than \(SchemaLimits.depth) levels")
     }
 }

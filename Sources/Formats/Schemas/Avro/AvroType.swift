@@ -36,7 +36,7 @@ package struct AvroType: Sendable {
     package var fields: [Field] = []
     package var symbols: [String] = []
     /// The position of each field, symbol or branch, by its name.
-    var positions: [String: Int] = [:]
+    package var positions: [String: Int] = [:]
     /// How many fields have no default.
     var requiredCount: Int = 0
     var defaultSymbol: String?

@@ -137,7 +137,8 @@ extension RecordBatchBuilder {
 }
 
 extension ByteBuffer {
-    mutating func appendVarint(_ value: Int64) {
+    /// Appends a number in zigzag form, seven bits to a byte, as Kafka's records and Avro have it.
+    package mutating func appendVarint(_ value: Int64) {
         var rest = Varint.folded(value)
         while rest >= 0x80 {
             append(UInt8(truncatingIfNeeded: rest) | 0x80)
@@ -147,7 +148,7 @@ extension ByteBuffer {
     }
 
     /// The bytes with their length before them; -1 for null.
-    fileprivate mutating func appendSized(_ bytes: RawSpan?) {
+    package mutating func appendSized(_ bytes: RawSpan?) {
         guard let bytes else { return appendVarint(-1) }
         appendVarint(Int64(bytes.byteCount))
         append(bytes)
