@@ -210,7 +210,7 @@ let table: [Row] = [
     .tests("ObjectStorageTests", in: "Stores/ObjectStorage", imports: "ObjectStorage HttpClient Configuration Security Telemetry Syscalls Encoding"),
     .tests("TablesTests", in: "Tables", imports: "Filtering RecordText RowFiltering UserInput KafkaClient KafkaProtocol SchemaFormats Bytes Encoding Configuration SchemaCore Parquet LakeColumns"),
     .tests("TableReadingTests", in: "Tables/TableReading", imports: "Encoding Bytes Syscalls Telemetry Configuration SchemaCore SchemaFormats SchemaClient SchemaRegistry KafkaProtocol KafkaMessages ServiceMessages KafkaClient Parquet Fields LakeColumns Spooling ClusterMetadata KeyedTables TableReading SimulationCore StorageSimulation"),
-    .tests("MergeEnginesTests", in: "Tables/MergeEngines", imports: "Bytes Encoding Configuration SchemaCore SchemaFormats SchemaClient SchemaRegistry KafkaProtocol MergeEngines"),
+    .tests("MergeEnginesTests", in: "Tables/MergeEngines", imports: "Bytes Encoding Configuration SchemaCore SchemaFormats SchemaClient SchemaRegistry KafkaProtocol MergeEngines SimulationCore"),
     .tests("TableFilesTests", in: "Tables/TableFiles", imports: "Encoding Syscalls TableFiles"),
     .tests("TableWritingTests", in: "Tables/TableWriting", imports: "Encoding SchemaCore JSONSchemas SchemaFormats LakeColumns TableWriting"),
     .tests("RowPagesTests", in: "Tables/RowPages", imports: "RowPages Filtering LakeColumns Fields Arrow Parquet KafkaProtocol SchemaFormats Bytes"),

@@ -1,9 +1,50 @@
+import SchemaCore
+import SimulationCore
 import Testing
 
 @testable import MergeEngines
 
 @Suite struct MergeRuleTests {
     private let ignoring = ["strom.deletes": "ignore"]
+
+    private static let recorded: [(RecordedChanges.Format, Bool, String)] = [
+        (.json, false, ""), (.json, true, ""), (.jsonSchema, false, ""), (.jsonSchema, true, ""),
+        (.avro, false, ""), (.avro, true, ""),
+    ]
+
+    /// Consumers get the stored bytes, so a digest may change only on purpose.
+    @Test(arguments: recorded)
+    func `seeded changes give the recorded bytes and errors`(
+        format: RecordedChanges.Format, unwraps: Bool, digest: String
+    ) throws {
+        var changes = RecordedChanges(
+            format: format, unwraps: unwraps, random: SeededGenerator(seed: 1))
+        let settings = ["strom.lake.unwrap": "debezium", "strom.lake.unwrap.placeholder": "??"]
+        var lines: [String] = []
+        func shown(_ bytes: [UInt8]?) -> String {
+            format == .avro
+                ? "\(bytes ?? [])" : String(decoding: bytes ?? [], as: UTF8.self).debugDescription
+        }
+        for _ in 0..<30 {
+            let engine = changes.engine()
+            let key = try MergedKey(engine, unwraps ? settings : [:], schemas: changes.schemas)
+            for _ in 0..<20 {
+                let (value, headers) = (changes.value(), changes.headers())
+                var line = "\(engine) \(headers) \(shown(value)): "
+                do { try key.with(value, headers, key.rule.check) } catch {
+                    line += "refused (\(error)), "
+                }
+                do {
+                    line += try key.apply(bytes: value, headers) ? shown(key.row.value) : "ignored"
+                } catch {
+                    line += "\(error)"
+                }
+                lines.append(line + (key.rule.doubt ?? ""))
+            }
+        }
+        let text = lines.joined(separator: "\n")
+        #expect(String(MD5.hash(Array(text.utf8)) >> 64, radix: 16) == digest, "\(text)")
+    }
 
     @Test func `last takes every change, and needs no old rows`() throws {
         let key = try MergedKey("last")

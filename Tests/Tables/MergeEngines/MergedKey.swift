@@ -17,20 +17,30 @@ final class MergedKey {
     let rule: MergeRule
     private(set) var row = MergedRow()
 
-    /// The registry has the Avro records with the fields `n` and `s` (id 1), and with `n`, `s` and `x` (id 2).
-    init(_ engine: String, _ others: [String: String] = [:]) throws {
+    /// The Avro records with the fields `n` and `s` (id 1), and with `n`, `s` and `x` (id 2).
+    static let records: [(type: String, text: String)] = [2, 3].map { count in
+        let fields = [("n", "long"), ("s", "string"), ("x", "long")].prefix(count).map {
+            name, type in
+            #"{"name":"\#(name)","type":["null","\#(type)"],"default":null}"#
+        }
+        return (
+            "AVRO", #"{"type":"record","name":"R","fields":[\#(fields.joined(separator: ","))]}"#
+        )
+    }
+
+    init(
+        _ engine: String, _ others: [String: String] = [:],
+        schemas: [(type: String, text: String)] = records
+    ) throws {
         rule = try Self.rule(others.merging(["strom.merge": engine]) { $1 })
         var registry = Registry(clusterID: "cluster")
         var offset: Int64 = 0
-        let fields = [("n", "long"), ("s", "string"), ("x", "long")].map { name, type in
-            #"{"name":"\#(name)","type":["null","\#(type)"],"default":null}"#
-        }
-        for count in [2, 3] {
-            let list = fields.prefix(count).joined(separator: ",")
-            let schema = JSON.string(#"{"type":"record","name":"R","fields":[\#(list)]}"#)
+        let versions = schemas.map { #"{"schemaType":"\#($0)","schema":\#(JSON.string($1).text)}"# }
+        for (method, path, body) in [("PUT", ["config"], #"{"compatibility":"NONE"}"#)]
+            + versions.map({ ("POST", ["subjects", "t-value", "versions"], $0) })
+        {
             let request = RegistryRequest(
-                method: "POST", segments: ["subjects", "t-value", "versions"], query: [],
-                body: Array(#"{"schema":\#(schema.text)}"#.utf8))
+                method: method, segments: path, query: [], body: Array(body.utf8))
             for record in registry.decide(request, allowing: { _ in true }).batches.joined() {
                 _ = registry.apply(record, at: offset)
                 offset += 1
@@ -56,23 +66,28 @@ final class MergedKey {
 
     @discardableResult
     func apply(bytes: [UInt8]?, _ headers: [String: String] = [:]) throws -> Bool {
+        switch try with(bytes, headers, { try rule.apply($0, to: row) }) {
+        case .ignored: return false
+        case .taken(let new), .merged(let new, _): row = new
+        }
+        return true
+    }
+
+    /// Calls `body` with a change of this key.
+    func with<Value>(
+        _ bytes: [UInt8]?, _ headers: [String: String], _ body: (borrowing Record) throws -> Value
+    ) throws -> Value {
         var builder = RecordBatchBuilder()
         let list: Headers = headers.map { (name: $0.key, value: Array($0.value.utf8)) }
         builder.append(timestamp: 1, key: Array(#"{"id":1}"#.utf8), value: bytes, headers: list)
         let buffer = builder.finish()
         let batch = try RecordBatch(atFrontOf: buffer.bytes)
-        var outcome: Result<MergeOutcome, any Error> = .success(.ignored)
+        var outcome: Result<Value, any Error>?
         try batch.forEachRecord { change in
-            do { outcome = .success(try rule.apply(change, to: row)) } catch {
-                outcome = .failure(error)
-            }
+            do { outcome = .success(try body(change)) } catch { outcome = .failure(error) }
             return true
         }
-        switch try outcome.get() {
-        case .ignored: return false
-        case .taken(let new), .merged(let new, _): row = new
-        }
-        return true
+        return try #require(outcome).get()
     }
 
     /// Applies changes in turn, and returns for each whether the table gets a record.
