@@ -84,6 +84,7 @@ package final class BrokerCore: Sendable {
     package var alerts: NodeAlerts { brokerLog.alerts }
     var faults: ReplicaFaultLog { fetchers.context.faults }
     var pauseDetector: PauseDetector { member.pauseDetector }
+    var silence: SilenceDetector { member.silence }
 
     /// What the wall clock said in the last round of periodic tasks.
     package var wallTime: Timestamp { wallClock.withLock { $0 } }
@@ -233,6 +234,19 @@ package final class BrokerCore: Sendable {
             return broker.endpoints.first
         }
         return broker.endpoint(named: name)
+    }
+
+    /// Asks who runs at a broker's address; `done` is called once, on any thread, within a second.
+    func probe(_ broker: BrokerImage, _ done: @escaping @Sendable (ProbeAnswer) -> Void) {
+        guard let endpoint = nodeEndpoint(of: broker) else { return done(.unnamed) }
+        member.peers.probe(
+            broker.id, at: [PeerAddress(host: endpoint.host, port: endpoint.port)],
+            for: probePurpose(at: endpoint) ?? .heartbeats, done)
+    }
+
+    /// Whether a broker that runs answers ``probe(_:_:)``: Kafka answers none without authentication, and logs each one.
+    func answersProbes(_ broker: BrokerImage) -> Bool {
+        !broker.features.areOfKafka || nodeEndpoint(of: broker).flatMap(probePurpose) == nil
     }
 
     /// How to ask who runs at a broker's endpoint; nil if that is reached as the listener of the quorum is.

@@ -156,7 +156,8 @@ package final class LocalBroker: Sendable {
         ]
         let coordination: [[PeriodicTask]] = [
             disks.tasks, groupDriver.tasks, transactionDriver.tasks, PauseDetector.tasks(of: core),
-            admission.tasks, fencing.tasks, ControllerTasks.forTokens(core),
+            admission.tasks, fencing.tasks, SilenceDetector.tasks(of: core),
+            ControllerTasks.forTokens(core),
             ControllerTasks.forArchive(core), growth.tasks,
             inSync.tasks, ControllerTasks.forLeaders(core), assignments.tasks,
             elections.tasks, OverruledSettings.tasks(of: core), ForgottenThrottles.tasks(of: core),
@@ -168,6 +169,7 @@ package final class LocalBroker: Sendable {
             core, trustedClock: trustedClock, files: Array(files.joined()),
             coordination: Array(coordination.joined()))
         core.fetchers.context.whenTruncating(core.signal.wake)
+        core.fetchers.context.whenAnswered(core.silence.note(fetchWith:at:))
         for service in core.services { service.attach(to: self) }
     }
 
@@ -197,6 +199,9 @@ package final class LocalBroker: Sendable {
 
     /// Whether the process stood still, so that others may lead its partitions.
     package var pauseDetector: PauseDetector { core.pauseDetector }
+
+    /// Which other brokers do not answer this one.
+    package var silence: SilenceDetector { core.silence }
 
     /// Whether clients can use the broker: it takes part in the cluster.
     package var isServing: Bool { core.isServing }

@@ -34,6 +34,7 @@ extension Controller {
             offset = try cordon(cordoned, of: id, epoch: epoch, now: now) ?? offset
         }
         note(disksIn: heartbeat)
+        holds.withLock { $0.note(heartbeat) }
         if heartbeat.disks.hasUnwritableReplicas, next == .serving {
             offset = try decideInPieces(now: now) { draft in draft.withdrawUnwritable(of: id) }
         }
@@ -144,6 +145,7 @@ extension Controller {
             draft.followMinInSync()
             return draft.image.brokers
         }
+        holds.withLock { $0 = BrokerHolds() }
         sessions.withLock { sessions in
             sessions = BrokerSessions()
             for broker in decision.value.values where !broker.isFenced {

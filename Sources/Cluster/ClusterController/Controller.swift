@@ -22,6 +22,8 @@ package final class Controller: Sendable {
     let formatted: [MetadataRecord]
     /// The sessions of the brokers.
     package let sessions = Lock(BrokerSessions())
+    /// What brokers have reported of each other.
+    let holds: Lock<BrokerHolds> = Lock(BrokerHolds())
     /// What brokers have reported of the logs of partitions without a leader.
     package let reportedLogs = Lock(ReportedLogs())
 

@@ -137,6 +137,7 @@ extension Draft {
         let configurations: TopicConfigurations = TopicConfigurations(image, layers: layers)
         let usable = image.brokers.compactMap { $0 != absent && $1.isUsable ? $0 : nil }
         let demoted = image.demotedNodes
+        let heldOut: [Int32] = image.brokers.compactMap { $1.heldOut == nil ? nil : $0 }
         var unindexed: [Uuid: [Int32]] = [:]
         for broker in image.brokers.values {
             for topic in disks[broker]?.unindexedTopics ?? [] {
@@ -155,7 +156,8 @@ extension Draft {
                 hasDirectory: { image.hasDirectory(of: $1, on: $0) },
                 allowsUnclean: { configuration().allowsUnclean })
             election.demoted = demoted
-            election.unindexed = unindexed[topic.id] ?? []
+            election.reluctant = heldOut + (unindexed[topic.id] ?? [])
+            election.floor = { $0.inSyncFloor(configuration().minInsyncReplicas) }
             election.keepsHistory = keepsHistory
             election.waitsForDisks = { configuration().durability == .sync }
             if keepsEligibleLeaders {
@@ -179,7 +181,7 @@ extension Draft {
     }
 
     /// The same for a change that depends on which partition it is.
-    private mutating func changeEachPartition(
+    mutating func changeEachPartition(
         _ elections: (TopicImage) -> LeaderElection, reserving reserved: Int = 0,
         _ change: (PartitionKey, PartitionImage, LeaderElection) -> PartitionImage?
     ) -> Bool {

@@ -15,11 +15,13 @@ package struct Heartbeat: Sendable {
     /// Data directories that are cordoned; nil if the broker does not say.
     package let cordonedDirectories: [Uuid]?
     package let disks: DiskReport
+    package let peers: PeerReport
 
     package init(
         broker: Int32, epoch: Int64, metadataOffset: Offset, wantsFence: Bool = false,
         wantsShutdown: Bool = false, offlineDirectories: [Uuid] = [],
-        cordonedDirectories: [Uuid]? = nil, disks: DiskReport = .sound
+        cordonedDirectories: [Uuid]? = nil, disks: DiskReport = .sound,
+        peers: PeerReport = PeerReport()
     ) {
         self.broker = broker
         self.epoch = epoch
@@ -29,6 +31,7 @@ package struct Heartbeat: Sendable {
         self.offlineDirectories = offlineDirectories
         self.cordonedDirectories = cordonedDirectories
         self.disks = disks
+        self.peers = peers
     }
 
     /// What the broker is told.

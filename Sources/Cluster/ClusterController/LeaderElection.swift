@@ -14,8 +14,12 @@ struct LeaderElection {
     var prefersFirst = false
     /// Brokers that become the leader only if no other can; with ``prefersFirst`` they also give way.
     var demoted: [Int32] = []
-    /// Brokers whose index of the topic is unfinished; they become the leader only if the others are demoted or cannot.
-    var unindexed: [Int32] = []
+    /// Brokers that are held out, or whose index of the topic is unfinished.
+    ///
+    /// They become the leader only if the others are demoted or cannot.
+    var reluctant: [Int32] = []
+    /// How many members a partition keeps, however silent or slow they are.
+    var floor: (PartitionImage) -> Int = { $0.inSyncFloor(1) }
     /// Whether a replica that may lack records leads rather than none (`unclean.leader.election.enable`).
     var allowsUnclean: () -> Bool
     /// How many replicas of a partition must be in sync before it takes records; nil where nobody keeps the
@@ -154,7 +158,7 @@ struct LeaderElection {
         }
         func isWilling(_ broker: Int32) -> Bool { isFit(broker) && !demoted.contains(broker) }
         let wanted: Int32? =
-            partition.replicas.first { isWilling($0) && !unindexed.contains($0) }
+            partition.replicas.first { isWilling($0) && !reluctant.contains($0) }
             ?? partition.replicas.first(where: isWilling)
         if prefersFirst, let wanted,
             wanted == partition.replicas.first || demoted.contains(partition.leader)

@@ -21,6 +21,10 @@ extension BrokerSettings {
             "Time in milliseconds without a heartbeat after which the controller considers a broker dead."
         ),
         Setting(
+            "strom.broker.silence.timeout.ms", .int, "1000", in: .atLeast(0),
+            "Time in milliseconds without an answer after which a broker loses its leaderships and leaves the in-sync sets, where a majority of the replicas remains. With 0, silent and slow leaders stay until their session ends; that is the default if `broker.session.timeout.ms` is raised."
+        ),
+        Setting(
             "controller.listener.names", .list, nil, in: .nonEmptyList,
             "Names of the listeners for controllers. Without this setting, controllers use the first listener of the brokers."
         ),
@@ -56,7 +60,7 @@ extension BrokerSettings {
             "No effect. Maximum size in bytes of one fetch from a snapshot of the metadata."),
         Setting(
             "controller.quorum.fetch.timeout.ms", .int, "2000", in: .atLeast(0),
-            "Time in milliseconds without a successful fetch after which a voter starts an election, and a leader resigns."
+            "Time in milliseconds without a successful fetch after which a voter starts an election. A leader resigns after one and a half times as long. Unless this is set, voters wait only 1000 ms while `strom.broker.silence.timeout.ms` is in force."
         ),
         Setting(
             "controller.quorum.election.backoff.max.ms", .int, "1000", in: .atLeast(0),

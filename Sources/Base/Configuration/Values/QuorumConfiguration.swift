@@ -22,6 +22,8 @@ package struct QuorumConfiguration: Sendable, Equatable {
     package var bootstrapServers: [Address] = []
     package var electionTimeoutMs: Int64
     package var fetchTimeoutMs: Int64
+    /// Whether the operator has chosen ``fetchTimeoutMs``.
+    package var isFetchTimeoutGiven: Bool
     package var electionBackoffMaxMs: Int64
     package var requestTimeoutMs: Int64
     package var retryBackoffMs: Int64
@@ -42,7 +44,9 @@ package struct QuorumConfiguration: Sendable, Equatable {
     /// The numbers alone; the addresses are read by ``readAddresses(_:)``.
     init(_ values: SettingValues) {
         electionTimeoutMs = values.number("controller.quorum.election.timeout.ms")
-        fetchTimeoutMs = values.number("controller.quorum.fetch.timeout.ms")
+        let fetchTimeout: String = "controller.quorum.fetch.timeout.ms"
+        fetchTimeoutMs = values.number(fetchTimeout)
+        isFetchTimeoutGiven = values.given(fetchTimeout) as Int64? != nil
         electionBackoffMaxMs = values.number("controller.quorum.election.backoff.max.ms")
         requestTimeoutMs = values.number("controller.quorum.request.timeout.ms")
         retryBackoffMs = values.number("controller.quorum.retry.backoff.ms")

@@ -59,24 +59,15 @@ package final class BrokerFencing: Sendable {
         let sessions = core.controller.sessions.withLock { $0 }
         for broker in image.brokers.values
         where !broker.isFenced && broker.id != core.nodeID && !sessions.isConnected(broker.id) {
-            // Kafka answers no probe without authentication, and logs each one.
-            if broker.features.areOfKafka, let endpoint = core.nodeEndpoint(of: broker),
-                core.probePurpose(at: endpoint) != nil
-            {
-                continue
-            }
+            guard core.answersProbes(broker) else { continue }
             probeBroker(of: broker.id, epoch: broker.epoch)
         }
     }
 
     /// Connects to a broker, and fences it if nothing listens at its address or another process responds.
     private func probeBroker(of id: Int32, epoch: Int64, attempts: Int = 5) {
-        guard let broker = core.image.brokers[id], broker.epoch == epoch,
-            let endpoint = core.nodeEndpoint(of: broker)
-        else { return }
-        let address = PeerAddress(host: endpoint.host, port: endpoint.port)
-        let purpose = core.probePurpose(at: endpoint) ?? .heartbeats
-        core.member.peers.probe(id, at: [address], for: purpose) { [weak self] answer in
+        guard let broker = core.image.brokers[id], broker.epoch == epoch else { return }
+        core.probe(broker) { [weak self] answer in
             guard let self else { return }
             switch answer {
             case .runs(broker.incarnation): break

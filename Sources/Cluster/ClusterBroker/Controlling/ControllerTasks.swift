@@ -32,7 +32,11 @@ enum ControllerTasks {
             guard broker.controller.isActive, !broker.image.demotedNodes.isEmpty else { return }
             try? broker.controller.replaceDemotedLeaders(now: round.wallTime)
         }
-        return [unclean, growth, demotion] + (replication.returnsLeaders ? [preferred] : [])
+        let holds: PeriodicTask = PeriodicTask(everyMs: 500) { _ in
+            guard broker.controller.isActive, broker.controller.hasHoldsToReview else { return }
+            broker.reviewHolds()
+        }
+        return [unclean, growth, demotion, holds] + (replication.returnsLeaders ? [preferred] : [])
     }
 
     /// Returns the task that raises a retired level of `strom.cluster.version`, and logs what it waits for.

@@ -161,12 +161,9 @@ extension BrokerCore {
     /// Resigns as quorum leader if the metadata disk has a fault and a majority of the voters report no such problem.
     func handOverQuorum() {
         guard let fault = storage.disks.metadataFault, controller.isActive else { return }
-        let voters = quorum.state.withLock { $0.node.voters.ids.map(\.rawValue) }
-        let reports = controller.diskReports
-        let able = voters.count { $0 != nodeID && reports[$0]?.isMetadataDoubtful != true }
-        guard 2 * able > voters.count else { return }
-        quorum.step(.appendRefused, mayWait: false)
-        guard quorum.state.withLock({ $0.node.epochStart == nil }) else { return }
-        brokerLog.handsOverQuorum(because: "the disk is \(fault.rawValue)")
+        let reports: DiskReports = controller.diskReports
+        handOverQuorum(because: "the disk is \(fault.rawValue)") {
+            reports[$0]?.isMetadataDoubtful != true
+        }
     }
 }

@@ -14,15 +14,16 @@ import Telemetry
 ///
 /// ``BrokerLifecycle`` decides which request is due; this class adds the state of the disks and the metadata, sends the
 /// request, and feeds the response back. It also owns the connections to other nodes. Their single timer is shared by
-/// the quorum, the life cycle and delayed work, and is set to the earliest of the three deadlines.
+/// the quorum, the life cycle, delayed work and an alarm, and is set to the earliest of their deadlines.
 final class ClusterMember: Sendable {
-    /// The three deadlines that share the timer.
+    /// The deadlines that share the timer.
     private struct Times {
         var quorum: Instant?
         var lifecycle: Instant?
         var delayed: Instant?
+        var alarm: Instant?
 
-        var next: Instant? { [quorum, lifecycle, delayed].compactMap(\.self).min() }
+        var next: Instant? { [quorum, lifecycle, delayed, alarm].compactMap(\.self).min() }
     }
 
     private struct State {
@@ -30,7 +31,14 @@ final class ClusterMember: Sendable {
         var times = Times()
         /// What is to be done at `times.delayed`.
         var delayed: [@Sendable () -> Void] = []
+        /// What is to be done at `times.alarm`.
+        var alarm: (@Sendable () -> Void)?
         weak var quorum: RaftQuorum?
+        var peers: PeerReport = PeerReport()
+        /// What the last heartbeat has said of other brokers.
+        var reportedPeers: PeerReport = PeerReport()
+        /// Until then heartbeats say nothing of other brokers.
+        var reportsPeersFrom: Instant?
         var metadata = MetadataLag()
         var disks: DiskWatch?
         /// What the last heartbeat has said of the disks, and when.
@@ -67,12 +75,13 @@ final class ClusterMember: Sendable {
     private let brokerLog: BrokerLog
     private let sessionMs: Int64
     let pauseDetector: PauseDetector
+    let silence: SilenceDetector
     private let state: Monitor<State>
 
     init(
         _ registration: Registration, directoryEpochs: DirectoryEpochs,
         controller: ControllerImage?, identity: QuorumIdentity,
-        heartbeatMs: Int64, sessionMs: Int64,
+        heartbeatMs: Int64, sessionMs: Int64, silenceMs: Int64?,
         clock: @escaping @Sendable () -> Instant, brokerLog: BrokerLog,
         network: @escaping PeerNetworkFactory, locator: (any PeerNetwork) -> NodeLocator
     ) {
@@ -86,6 +95,7 @@ final class ClusterMember: Sendable {
         self.sessionMs = sessionMs
         self.network = network
         pauseDetector = PauseDetector(limitMs: sessionMs)
+        silence = SilenceDetector(timeoutMs: silenceMs)
         let target = Lock(Target())
         peers = network("strom-\(registration.id)") {
             target.withLock { $0.member }?.timeIsUp()
@@ -115,6 +125,15 @@ final class ClusterMember: Sendable {
         if next != before { peers.wake(at: next) }
     }
 
+    /// Runs `body` on the peer thread at `deadline`, in the place of an earlier alarm.
+    func setAlarm(at deadline: Instant, _ body: @escaping @Sendable () -> Void) {
+        state.withLock { state in
+            state.times.alarm = deadline
+            state.alarm = body
+        }
+        peers.wake(at: deadline)
+    }
+
     private func timeIsUp() {
         let now = clock()
         let quorum = state.withLock { state in
@@ -129,6 +148,12 @@ final class ClusterMember: Sendable {
             return state.delayed
         }
         for work in delayed { work() }
+        let alarm: (@Sendable () -> Void)? = state.withLock { state in
+            guard let due = state.times.alarm, due <= now else { return nil }
+            state.times.alarm = nil
+            return state.alarm.take()
+        }
+        alarm?()
         peers.wake(at: state.withLock { $0.times.next })
     }
 
@@ -146,12 +171,43 @@ final class ClusterMember: Sendable {
     ///
     /// A new controller lets a broker take over leaderships only after that broker has reported its disks.
     func note(leader: Int32?) {
-        let isNew = state.withLock { state in
-            guard let leader, leader != state.leader else { return false }
-            state.leader = leader
-            return true
+        guard let leader else { return }
+        let former: Int32? = state.withLock { exchange(&$0.leader, with: leader) }
+        guard former != leader else { return }
+        // A controller that is lost answers nothing, and the next change of an in-sync set would wait for that.
+        if let former, former != registration.id {
+            peers.close(ConnectionKey(to: .node(former), for: .controller))
         }
-        if isNew { change { lifecycle, now in lifecycle.turnToNewController(at: now) } }
+        change { lifecycle, now in lifecycle.turnToNewController(at: now) }
+    }
+
+    /// Sets the brokers that this leader keeps out of its in-sync sets as slow, and reports a change at once.
+    func note(slow: Set<Int32>) {
+        state.withLock { $0.peers.slow = slow }
+        reportPeers()
+    }
+
+    /// Sets the brokers that do not answer this node, and reports a change at once.
+    ///
+    /// - Returns: whether they have changed.
+    func note(silent: Set<Int32>) -> Bool {
+        defer { reportPeers() }
+        return state.withLock { exchange(&$0.peers.silent, with: silent) } != silent
+    }
+
+    /// Makes this node report no other broker for a session.
+    func withholdReports(forSessionFrom now: Instant) {
+        state.withLock { $0.reportsPeersFrom = now.advanced(byMilliseconds: sessionMs) }
+    }
+
+    /// What this node says of other brokers.
+    func peerReport(at now: Instant) -> PeerReport {
+        state.withLock { $0.reportsPeersFrom ?? now <= now ? $0.peers : PeerReport() }
+    }
+
+    private func reportPeers() {
+        guard peerReport(at: clock()) != state.withLock({ $0.reportedPeers }) else { return }
+        change { lifecycle, now in lifecycle.hurry(at: now) }
     }
 
     /// Changes the metadata lag, and updates the pause detector under the same lock so that the two cannot disagree.
@@ -215,6 +271,7 @@ final class ClusterMember: Sendable {
             brokerId: registration.id, brokerEpoch: epoch, currentMetadataOffset: offset.rawValue,
             offlineLogDirs: offline, cordonedLogDirs: state.withLock { $0.cordoned })
         report.write(to: &heartbeat)
+        peerReport(at: clock()).write(to: &heartbeat)
         return heartbeat
     }
 
@@ -296,7 +353,10 @@ final class ClusterMember: Sendable {
             var heartbeat = heartbeat(epoch: epoch, report)
             heartbeat.wantFence = wantsFence
             heartbeat.wantShutDown = wantsShutdown
-            state.withLock { $0.reportedDisks = (report, now) }
+            state.withLock { state in
+                state.reportedDisks = (report, now)
+                state.reportedPeers = PeerReport(heartbeat)
+            }
             send(heartbeat, to: quorum)
         }
     }
@@ -368,6 +428,7 @@ final class ClusterMember: Sendable {
                 lifecycle.answered(
                     isFenced: response.isFenced, mayEnd: response.shouldShutDown, at: now)
             }
+            reportPeers()
         }
     }
 

@@ -1,4 +1,6 @@
+import ClusterController
 package import ClusterMetadata
+import ClusterRaft
 package import Syscalls
 
 /// Notices when the whole process stood still for so long that the controller may have given its partitions to others.
@@ -15,10 +17,15 @@ package final class PauseDetector: Sendable {
     /// A broker that has lost its controller asks the others several times in this time.
     private static let listingMs: Int64 = 5000
 
+    /// A follower of a broker that is held out has been silent to it for longer, and so has the controller.
+    fileprivate static let withdrawalMs: Int64 = 700
+
     private struct State {
         var last: Instant?
         /// When the broker went on after a pause; nil once the controller has confirmed it.
         var resumedAt: Instant?
+        /// When the broker last went on after a pause in which it may have been held out.
+        var stirredAt: Instant?
         /// When the last heartbeat was sent that the controller has answered.
         var confirmedAt: Instant?
         var fetchedAt: [Int32: Instant] = [:]
@@ -41,6 +48,9 @@ package final class PauseDetector: Sendable {
         state.withLock { state in
             if let last = state.last, now.milliseconds(since: last) > limitMs {
                 state.resumedAt = now
+            }
+            if let last = state.last, now.milliseconds(since: last) > Self.withdrawalMs {
+                state.stirredAt = now
             }
             state.last = max(state.last ?? now, now)
             return state.resumedAt == nil && !state.isWithdrawn
@@ -106,6 +116,19 @@ package final class PauseDetector: Sendable {
                     || !isRecent(state.fetchedAt[follower], within: Self.followerSilenceMs))
         }
     }
+
+    /// Whether a follower may have succeeded this broker within its session, because the broker was silent.
+    ///
+    /// After a pause nothing that the broker hears counts, until it has had the time to fetch the metadata.
+    func mayBeWithdrawn(for follower: Int32, at now: Instant, hearsController: () -> Bool) -> Bool {
+        func isRecent(_ time: Instant?) -> Bool {
+            time.map { now.milliseconds(since: $0) <= Self.withdrawalMs } == true
+        }
+        let (hasPaused, isFollowed): (Bool, Bool) = state.withLock {
+            (!isRecent($0.last ?? now) || isRecent($0.stirredAt), isRecent($0.fetchedAt[follower]))
+        }
+        return hasPaused || !isFollowed && !hearsController()
+    }
 }
 
 extension PauseDetector {
@@ -118,8 +141,24 @@ extension PauseDetector {
 extension BrokerCore {
     /// Whether another broker may lead a partition in this one's place, and acknowledge writes that this one never gets.
     package func mayBeSucceeded(in partition: Int32, of topic: TopicImage) -> Bool {
-        topic.partition(partition)?.isr.contains {
-            $0 != nodeID && pauseDetector.mayBeSucceeded(by: $0, at: clock())
+        guard let members = topic.partition(partition)?.isr else { return false }
+        let now: Instant = clock()
+        // The floor of a partition with several replicas is two at least.
+        let canBeWithdrawn: Bool = members.count > 2 && holdsOutBrokers
+        return members.contains { member in
+            guard member != nodeID else { return false }
+            return pauseDetector.mayBeSucceeded(by: member, at: now)
+                || canBeWithdrawn && silence.lastFetch(with: member) != nil
+                    && pauseDetector.mayBeWithdrawn(for: member, at: now) {
+                        hearsController(at: now)
+                    }
+        }
+    }
+
+    private func hearsController(at now: Instant) -> Bool {
+        guard !controller.isActive else { return !mayBeDeposed }
+        return quorum.leaderID.flatMap(silence.lastFetch).map {
+            now.milliseconds(since: $0) <= PauseDetector.withdrawalMs
         } == true
     }
 }

@@ -1,9 +1,11 @@
 import ClusterController
 import ClusterMetadata
 import ClusterRaft
+import Configuration
 import KafkaProtocol
 import LogEngine
 import Raft
+import Syscalls
 import Telemetry
 
 /// Passes the events of the metadata quorum to the controller and to the parts of the broker.
@@ -60,6 +62,9 @@ final class QuorumListener: QuorumObserver {
     func quorumAdvanced() {
         core.member.note(leader: core.quorum.leaderID)
         core.publisher.publish()
+        let isImpatient: Bool =
+            core.holdsOutBrokers && !core.configuration.quorum.isFetchTimeoutGiven
+        core.quorum.state.withLock { $0.node.settings.isImpatient = isImpatient }
         if core.hasJoined { CordonReporter.report(for: core, now: core.quorum.wallTime) }
         for service in core.services { service.imageChanged(on: core) }
         standby.followVoters()

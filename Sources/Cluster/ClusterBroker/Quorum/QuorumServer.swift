@@ -124,11 +124,12 @@ package final class QuorumServer: Sendable {
     package func answer(
         _ request: FetchRequest, _ done: @escaping Done<(FetchResponse, FileSlice?)>
     ) {
+        let replica: Int32 = max(request.replicaId, request.replicaState.replicaId)
         // A fetch of no replica asks how far the log is committed, which a successor would know better.
-        guard max(request.replicaId, request.replicaState.replicaId) >= 0 || !core.mayBeDeposed
-        else {
+        guard replica >= 0 || !core.mayBeDeposed else {
             return done((FetchRequest.refusal(.notLeaderOrFollower), nil))
         }
+        if replica >= 0 { core.silence.note(fetchWith: replica, at: core.clock()) }
         pass(request) { [weak self] reply, response in
             guard let self, let reply, case .records(let records) = reply.content,
                 !records.range.isEmpty

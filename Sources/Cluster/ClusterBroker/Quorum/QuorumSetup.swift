@@ -4,6 +4,7 @@ import ClusterMetadata
 import ClusterPeers
 import ClusterRaft
 import Configuration
+import KafkaProtocol
 import Raft
 import Scheduling
 import Telemetry
@@ -31,7 +32,8 @@ extension ClusterMember {
                     features: SupportedFeature.announced(isMigrating: false)) : nil,
             identity: identity,
             heartbeatMs: configuration.quorum.heartbeatIntervalMs,
-            sessionMs: configuration.membership.sessionTimeoutMs, clock: environment.clock,
+            sessionMs: configuration.membership.sessionTimeoutMs,
+            silenceMs: configuration.membership.silenceTimeoutMs, clock: environment.clock,
             brokerLog: brokerLog, network: environment.network,
             locator: { environment.locator(configuration, identity, over: $0) })
     }
@@ -53,7 +55,12 @@ extension BrokerEnvironment {
             transport: PeerTransport(
                 peers: member.peers, identity: member.identity, locator: member.locator,
                 bootstrapServers: servers, timeoutMs: timeoutMs, sender: { admission.sender },
-                answered: { admission.refusals.noteAnswer(of: $0, to: $1, $2) }),
+                answered: { [clock, silence = member.silence] end, request, error in
+                    admission.refusals.noteAnswer(of: end, to: request, error)
+                    if case .node(let id) = end, case .fetch = request, error == .none {
+                        silence.note(fetchWith: id, at: clock())
+                    }
+                }),
             admission: admission,
             wake: { deadline in member.wakeQuorum(at: deadline) },
             execution: Execution(threads: threads, scheduler: later))

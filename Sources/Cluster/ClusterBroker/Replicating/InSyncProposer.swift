@@ -111,7 +111,11 @@ package final class InSyncProposer: Sendable {
             return replica.proposeInSync(
                 maxLagMs: core.configuration.replication.maxLagMs, now: now
             ) { member in
-                partition.map { image.canBeInSync(member, with: $0) } ?? false
+                guard let partition, let topic = image.topics[key.topic] else { return false }
+                return image.canBeInSync(member, with: partition)
+                    && !image.keepsOut(member.id, of: partition) {
+                        self.core.configuration(of: topic).minInsyncReplicas
+                    }
             }.map { (replica, $0) }
         }
         guard !proposals.isEmpty else { return endInSyncRequest() }

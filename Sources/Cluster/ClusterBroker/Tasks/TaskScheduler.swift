@@ -27,7 +27,7 @@ package final class TaskScheduler: Sendable {
     /// Keeps near deadlines from making the thread spin.
     private static let minSleepMs: Int64 = 10
     /// Bounds how late a periodic task can be on an idle broker.
-    private static let maxSleepMs: Int64 = 200
+    static let maxSleepMs: Int64 = 200
     /// After a longer sleep the whole process must have stood still.
     private static let pauseMs: Int64 = 1000
 

@@ -23,6 +23,8 @@ package struct BrokerImage: Sendable, Equatable {
     /// A fenced broker leads nothing and is told to no client.
     package internal(set) var isFenced: Bool
     package internal(set) var isInControlledShutdown: Bool
+    /// Why the controller holds it out; fencing ends that.
+    package internal(set) var heldOut: HoldReason?
 
     package init(
         id: Int32, incarnation: Uuid, epoch: Int64, endpoints: [Endpoint], rack: String?,

@@ -73,6 +73,7 @@ extension RegisterBrokerRecord {
         settings = broker.settings.lines
         fenced = broker.isFenced
         inControlledShutdown = broker.isInControlledShutdown
+        heldOut = broker.heldOut?.rawValue ?? 0
         logDirs = broker.directories
         cordonedLogDirs = broker.cordonedDirectories.isEmpty ? nil : broker.cordonedDirectories
     }

@@ -109,6 +109,7 @@ extension MetadataImage {
             cordonedDirectories: record.cordonedLogDirs ?? [],
             relayPorts: RelayPorts(record.relayPorts) ?? RelayPorts(),
             settings: RegisteredSettings(lines: record.settings))
+        brokers[record.brokerId]?.heldOut = HoldReason(rawValue: record.heldOut)
         return .broker(record.brokerId)
     }
 
@@ -122,6 +123,9 @@ extension MetadataImage {
     private mutating func change(_ record: BrokerRegistrationChangeRecord) -> MetadataChange {
         guard brokers[record.brokerId]?.epoch == record.brokerEpoch else { return .nothing }
         if record.fenced != 0 { brokers[record.brokerId]?.isFenced = record.fenced == 1 }
+        if record.heldOut != 0 || record.fenced == 1 {
+            brokers[record.brokerId]?.heldOut = HoldReason(rawValue: record.heldOut)
+        }
         if record.inControlledShutdown == 1 {
             brokers[record.brokerId]?.isInControlledShutdown = true
         }

@@ -152,6 +152,11 @@ package struct PartitionImage: Sendable, Equatable {
         min(configured, max(1, replicas.count - adding.count))
     }
 
+    /// How many members stay in the in-sync set however silent or slow they are: ``minInSync(_:)``, and a majority.
+    package func inSyncFloor(_ configured: Int) -> Int {
+        max(minInSync(configured), (replicas.count - adding.count) / 2 + 1)
+    }
+
     /// ``leaderRecoveryState`` after an unclean election.
     package static let isRecovering: Int8 = 1
 

@@ -25,6 +25,7 @@ package final class FetcherContext: Sendable {
         /// The newest one of each partition.
         var truncations: [PartitionKey: Truncation] = [:]
         var whenTruncating: @Sendable () -> Void = {}
+        var whenAnswered: @Sendable (Int32, Instant) -> Void = { _, _ in }
     }
 
     init(
@@ -85,6 +86,13 @@ package final class FetcherContext: Sendable {
     }
 
     // MARK: Work for others
+
+    /// Calls `body` with each leader that answers a fetch, and the time.
+    package func whenAnswered(_ body: @escaping @Sendable (Int32, Instant) -> Void) {
+        state.withLock { $0.whenAnswered = body }
+    }
+
+    func noteAnswer(of leader: Int32) { state.withLock { $0.whenAnswered }(leader, clock()) }
 
     /// Calls `body` when there is something to truncate.
     package func whenTruncating(_ body: @escaping @Sendable () -> Void) {

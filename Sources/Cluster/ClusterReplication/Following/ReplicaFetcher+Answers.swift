@@ -19,6 +19,7 @@ extension ReplicaFetcher {
             return true
         }
         guard isCurrent else { return }
+        if case .success = result { context.noteAnswer(of: leader) }
         switch result {
         case .success(let reply) where reply.response.errorCode == 0: read(reply, to: request)
         case .success, .failure: fail()

@@ -69,7 +69,7 @@ extension RaftNode {
     /// Restarts the fetch timeout: the leader has not caused the time that the disk took.
     private mutating func continueFollowing() {
         guard case .follower(var follower) = role else { return }
-        if !follower.isLeaderGone { follower.deadline = now + settings.fetchTimeoutMs }
+        if !follower.isLeaderGone { follower.deadline = now + settings.followerTimeoutMs }
         role = .follower(follower)
         commitAsFollower()
     }

@@ -54,7 +54,7 @@ extension RaftNode {
     mutating func receiveFromLeader(_ content: RaftReply.Content) {
         guard case .follower(var follower) = role, task == nil else { return }
         follower.hasFetched = true
-        follower.deadline = now + settings.fetchTimeoutMs
+        follower.deadline = now + settings.followerTimeoutMs
         if case .records(let records) = content, let highWatermark = records.highWatermark {
             follower.highWatermark = highWatermark
         }

@@ -82,7 +82,7 @@ extension RaftNode {
         noteOlderQuorum()
         let vote = epoch == election.epoch ? election.vote : nil
         let follower = FollowerState(
-            leader: leader, deadline: now + settings.fetchTimeoutMs,
+            leader: leader, deadline: now + settings.followerTimeoutMs,
             nextVoterUpdate: now + settings.fetchTimeoutMs)
         become(.follower(follower), ElectionState(epoch: epoch, vote: vote, leader: leader))
         leaderEndpoints = endpoints.isEmpty ? voters[leader]?.endpoints ?? [] : endpoints

@@ -24,7 +24,7 @@
 package struct RaftNode: Sendable {
     /// This node, as the other voters should know it.
     package let local: Voter
-    package let settings: RaftSettings
+    package var settings: RaftSettings
 
     /// The current epoch, vote and leader.
     package internal(set) var election: ElectionState

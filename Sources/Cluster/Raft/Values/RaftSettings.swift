@@ -9,6 +9,8 @@ package struct RaftSettings: Equatable, Sendable {
     package var electionBackoffMaxMs: Int64 = 1_000
     /// A follower that cannot fetch for this time starts an election.
     package var fetchTimeoutMs: Int64 = 2_000
+    /// Whether a follower waits for a second at most; every voter must then have the lease of this build.
+    package var isImpatient: Bool = false
     /// The maximum wait for a reply.
     package var requestTimeoutMs: Int64 = 2_000
     /// The wait after a failed request.
@@ -22,8 +24,13 @@ package struct RaftSettings: Equatable, Sendable {
 
     package init() {}
 
+    /// A follower gives up its leader after this time without a successful fetch.
+    var followerTimeoutMs: Int64 { isImpatient ? impatientTimeoutMs : fetchTimeoutMs }
+
+    private var impatientTimeoutMs: Int64 { min(fetchTimeoutMs, 1_000) }
+
     /// The leader answers a fetch after this time, even if there are no new records.
-    var fetchWaitMs: Int64 { min(500, fetchTimeoutMs / 4) }
+    var fetchWaitMs: Int64 { min(500, followerTimeoutMs / 4) }
 
     /// A leader resigns if a majority has not fetched for this time.
     ///
@@ -32,8 +39,9 @@ package struct RaftSettings: Equatable, Sendable {
 
     /// A leader knows that it has no successor for this time after the fetches of a majority.
     ///
-    /// It is shorter than the followers' timeout, which has started before their fetches arrive.
-    var leaseMs: Int64 { fetchTimeoutMs * 3 / 4 }
+    /// It is shorter than the followers' timeout, which has started before their fetches arrive. They can become
+    /// impatient before the leader knows of it.
+    var leaseMs: Int64 { impatientTimeoutMs * 3 / 4 }
 
     /// A leader sends BeginQuorumEpoch to voters that have not fetched for this time.
     var beginEpochMs: Int64 { fetchTimeoutMs / 2 }

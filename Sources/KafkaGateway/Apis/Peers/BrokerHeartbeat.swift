@@ -6,7 +6,8 @@ package import KafkaProtocol
 
 /// BrokerHeartbeat (key 63): a broker says that it is alive, and learns how it takes part (KIP-631).
 ///
-/// - v1: data directories that have failed (KIP-858); in tags of Strom's own, those that are full, hang or are slow
+/// - v1: data directories that have failed (KIP-858); in tags of Strom's own, those that are full, hang or are slow,
+///   and the brokers that are silent or slow
 /// - v2: data directories that are cordoned (KIP-1066)
 package enum BrokerHeartbeat: Api {
     package static let key = ApiKey.brokerHeartbeat
@@ -20,12 +21,14 @@ package enum BrokerHeartbeat: Api {
             metadataOffset: Offset(rawValue: request.currentMetadataOffset),
             wantsFence: request.wantFence, wantsShutdown: request.wantShutDown,
             offlineDirectories: request.offlineLogDirs,
-            cordonedDirectories: request.cordonedLogDirs, disks: DiskReport(request))
+            cordonedDirectories: request.cordonedLogDirs, disks: DiskReport(request),
+            peers: PeerReport(request))
         context.connection.heartbeats = (request.brokerId, request.brokerEpoch)
         do throws(ClusterError) {
             let decision = try context.broker.controller.answer(
                 heartbeat, at: context.loop.now,
                 now: context.loop.wallTime)
+            if !heartbeat.peers.isEmpty { context.broker.core.reviewHolds() }
             var response: BrokerHeartbeatResponse = .init(
                 isCaughtUp: decision.value.isCaughtUp, isFenced: decision.value.isFenced,
                 shouldShutDown: decision.value.mayEnd)

@@ -28,10 +28,14 @@ package struct BrokerHeartbeatRequest: RequestMessage {
     package var isMetadataDoubtful: Bool = false
     /// In versions 1+.
     package var unindexedTopics: [Uuid] = []
+    /// In versions 1+.
+    package var silentBrokers: [Int32] = []
+    /// In versions 1+.
+    package var slowBrokers: [Int32] = []
 
     package init() {}
 
-    package init(brokerId: Int32 = 0, brokerEpoch: Int64 = -1, currentMetadataOffset: Int64 = 0, wantFence: Bool = false, wantShutDown: Bool = false, offlineLogDirs: [Uuid] = [], cordonedLogDirs: [Uuid]? = nil, troubledLogDirs: [Uuid] = [], doubtfulLogDirs: [Uuid] = [], failedReplicas: [FailedReplicas] = [], isMetadataDoubtful: Bool = false, unindexedTopics: [Uuid] = []) {
+    package init(brokerId: Int32 = 0, brokerEpoch: Int64 = -1, currentMetadataOffset: Int64 = 0, wantFence: Bool = false, wantShutDown: Bool = false, offlineLogDirs: [Uuid] = [], cordonedLogDirs: [Uuid]? = nil, troubledLogDirs: [Uuid] = [], doubtfulLogDirs: [Uuid] = [], failedReplicas: [FailedReplicas] = [], isMetadataDoubtful: Bool = false, unindexedTopics: [Uuid] = [], silentBrokers: [Int32] = [], slowBrokers: [Int32] = []) {
         self.brokerId = brokerId
         self.brokerEpoch = brokerEpoch
         self.currentMetadataOffset = currentMetadataOffset
@@ -44,6 +48,8 @@ package struct BrokerHeartbeatRequest: RequestMessage {
         self.failedReplicas = failedReplicas
         self.isMetadataDoubtful = isMetadataDoubtful
         self.unindexedTopics = unindexedTopics
+        self.silentBrokers = silentBrokers
+        self.slowBrokers = slowBrokers
     }
 
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
@@ -62,6 +68,8 @@ package struct BrokerHeartbeatRequest: RequestMessage {
             case 10052 where version >= 1: failedReplicas = reader.structs(true, version)
             case 10053 where version >= 1: isMetadataDoubtful = reader.bool()
             case 10054 where version >= 1: unindexedTopics = reader.uuids(true)
+            case 10055 where version >= 1: silentBrokers = reader.int32s(true)
+            case 10056 where version >= 1: slowBrokers = reader.int32s(true)
             default: break
             }
         }
@@ -107,6 +115,16 @@ package struct BrokerHeartbeatRequest: RequestMessage {
         if version >= 1, !unindexedTopics.isEmpty {
             writer.begin(10054, &tags)
             writer.uuids(unindexedTopics, true)
+            writer.end(&tags)
+        }
+        if version >= 1, !silentBrokers.isEmpty {
+            writer.begin(10055, &tags)
+            writer.int32s(silentBrokers, true)
+            writer.end(&tags)
+        }
+        if version >= 1, !slowBrokers.isEmpty {
+            writer.begin(10056, &tags)
+            writer.int32s(slowBrokers, true)
             writer.end(&tags)
         }
     }

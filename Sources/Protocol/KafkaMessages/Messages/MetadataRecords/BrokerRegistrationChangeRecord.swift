@@ -18,10 +18,11 @@ package struct BrokerRegistrationChangeRecord: TypedMessage {
     /// In versions 3+.
     package var cordonedLogDirs: [Uuid]? = nil
     package var storedOffset: Int64 = -1
+    package var heldOut: Int8 = 0
 
     package init() {}
 
-    package init(brokerId: Int32 = 0, brokerEpoch: Int64 = 0, fenced: Int8 = 0, inControlledShutdown: Int8 = 0, logDirs: [Uuid] = [], cordonedLogDirs: [Uuid]? = nil, storedOffset: Int64 = -1) {
+    package init(brokerId: Int32 = 0, brokerEpoch: Int64 = 0, fenced: Int8 = 0, inControlledShutdown: Int8 = 0, logDirs: [Uuid] = [], cordonedLogDirs: [Uuid]? = nil, storedOffset: Int64 = -1, heldOut: Int8 = 0) {
         self.brokerId = brokerId
         self.brokerEpoch = brokerEpoch
         self.fenced = fenced
@@ -29,6 +30,7 @@ package struct BrokerRegistrationChangeRecord: TypedMessage {
         self.logDirs = logDirs
         self.cordonedLogDirs = cordonedLogDirs
         self.storedOffset = storedOffset
+        self.heldOut = heldOut
     }
 
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
@@ -42,6 +44,7 @@ package struct BrokerRegistrationChangeRecord: TypedMessage {
             case 2 where version >= 2: logDirs = reader.uuids(true)
             case 3 where version >= 3: cordonedLogDirs = reader.optionalUuids(true, nullable: true)
             case 10022: storedOffset = reader.int64()
+            case 10032: heldOut = reader.int8()
             default: break
             }
         }
@@ -74,6 +77,11 @@ package struct BrokerRegistrationChangeRecord: TypedMessage {
         if storedOffset != -1 {
             writer.begin(10022, &tags)
             writer.int64(storedOffset)
+            writer.end(&tags)
+        }
+        if heldOut != 0 {
+            writer.begin(10032, &tags)
+            writer.int8(heldOut)
             writer.end(&tags)
         }
     }

@@ -28,10 +28,11 @@ package struct RegisterBrokerRecord: TypedMessage {
     package var storedOffset: Int64 = -1
     package var relayPorts: String = ""
     package var settings: [String] = []
+    package var heldOut: Int8 = 0
 
     package init() {}
 
-    package init(brokerId: Int32 = 0, isMigratingZkBroker: Bool = false, incarnationId: Uuid = .zero, brokerEpoch: Int64 = 0, endPoints: [EndPoints] = [], features: [Features] = [], rack: String? = "", fenced: Bool = true, inControlledShutdown: Bool = false, logDirs: [Uuid] = [], cordonedLogDirs: [Uuid]? = nil, servedEpoch: Int64 = -1, servedDirs: [Uuid] = [], storedOffset: Int64 = -1, relayPorts: String = "", settings: [String] = []) {
+    package init(brokerId: Int32 = 0, isMigratingZkBroker: Bool = false, incarnationId: Uuid = .zero, brokerEpoch: Int64 = 0, endPoints: [EndPoints] = [], features: [Features] = [], rack: String? = "", fenced: Bool = true, inControlledShutdown: Bool = false, logDirs: [Uuid] = [], cordonedLogDirs: [Uuid]? = nil, servedEpoch: Int64 = -1, servedDirs: [Uuid] = [], storedOffset: Int64 = -1, relayPorts: String = "", settings: [String] = [], heldOut: Int8 = 0) {
         self.brokerId = brokerId
         self.isMigratingZkBroker = isMigratingZkBroker
         self.incarnationId = incarnationId
@@ -48,6 +49,7 @@ package struct RegisterBrokerRecord: TypedMessage {
         self.storedOffset = storedOffset
         self.relayPorts = relayPorts
         self.settings = settings
+        self.heldOut = heldOut
     }
 
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
@@ -74,6 +76,7 @@ package struct RegisterBrokerRecord: TypedMessage {
             case 10022: storedOffset = reader.int64()
             case 10030: relayPorts = reader.string(true)
             case 10031: settings = reader.strings(true)
+            case 10032: heldOut = reader.int8()
             default: break
             }
         }
@@ -127,6 +130,11 @@ package struct RegisterBrokerRecord: TypedMessage {
         if !settings.isEmpty {
             writer.begin(10031, &tags)
             writer.strings(settings, true)
+            writer.end(&tags)
+        }
+        if heldOut != 0 {
+            writer.begin(10032, &tags)
+            writer.int8(heldOut)
             writer.end(&tags)
         }
     }

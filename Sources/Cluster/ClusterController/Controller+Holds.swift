@@ -1,0 +1,83 @@
+import Bytes
+package import ClusterMetadata
+import Configuration
+import KafkaMessages
+package import Syscalls
+
+/// Silent and slow brokers: others work in their place long before a session ends (decision 36).
+///
+/// A hold fences nobody. It changes only the partitions that keep their floor of members without the broker, so it
+/// elects no leader uncleanly and takes no partition offline.
+extension Controller {
+    /// Whether ``reviewHolds(silent:at:now:)`` may have something to do.
+    package var hasHoldsToReview: Bool {
+        holds.withLock { $0.hasReports }
+            || latestImage.brokers.values.contains { $0.heldOut != nil }
+    }
+
+    /// Begins and ends holds, and takes from the brokers that are silent or slow now what others can do.
+    ///
+    /// `silent` are the brokers that do not answer this node's probes.
+    ///
+    /// - Returns: the brokers whose holds have changed, each with its new reason.
+    package func reviewHolds(
+        silent: Set<Int32>, at instant: Instant, now: Timestamp
+    ) throws(ClusterError) -> [(broker: Int32, reason: HoldReason?)] {
+        var changes: [(broker: Int32, reason: HoldReason?)] = []
+        _ = try decideInPieces(now: now) { draft in
+            let verdicts: [(Int32, HoldReason)] = holds.withLock { holds in
+                draft.image.brokers.values.sorted { $0.id < $1.id }.compactMap { broker in
+                    guard !broker.isFenced else { return nil }
+                    let verdict: HoldReason? = draft.verdict(on: broker.id, by: holds, silent)
+                    let reason: HoldReason? = holds.reason(
+                        for: broker, after: verdict, isSilent: silent.contains(broker.id),
+                        at: instant)
+                    if reason != broker.heldOut {
+                        draft.change(broker) { $0.heldOut = reason?.rawValue ?? HoldReason.ended }
+                        changes.append((broker.id, reason))
+                    }
+                    return verdict.map { (broker.id, $0) }
+                }
+            }
+            return verdicts.contains { draft.relieve($0, because: $1, silent: silent) }
+        }
+        return changes
+    }
+}
+
+extension Draft {
+    fileprivate func verdict(on id: Int32, by holds: BrokerHolds, _ silent: Set<Int32>)
+        -> HoldReason?
+    {
+        guard image.canHoldOut, configuration.membership.silenceTimeoutMs != nil else { return nil }
+        return holds.verdict(on: id, in: image, controller: configuration.nodeID, silent: silent)
+    }
+
+    /// Takes a broker from the lead, and a silent one from the in-sync sets too, wherever the floor remains.
+    ///
+    /// - Returns: whether changes remain that did not fit into this draft.
+    fileprivate mutating func relieve(_ id: Int32, because reason: HoldReason, silent: Set<Int32>)
+        -> Bool
+    {
+        let image: MetadataImage = image
+        let disks: DiskReports = disks
+        return changeEachPartition(elections(without: id)) { key, partition, election in
+            // A leader that answers writes before they are replicated would take them with it.
+            guard partition.hasLeader, partition.isr.contains(id),
+                partition.leader == id ? !partition.hasLeaderAcks : reason == .silent
+            else { return nil }
+            let able: [Int32] = partition.isr.filter { member in
+                guard let broker = image.brokers[member] else { return false }
+                return election.canLead(member) && election.hasDirectory(member, partition)
+                    && !silent.contains(member) && (reason == .silent || broker.heldOut == nil)
+                    && disks[broker]?.cannotStore(key, partition, on: broker) != true
+            }
+            guard able.count >= election.floor(partition) else { return nil }
+            var election: LeaderElection = election
+            election.canLead = { able.contains($0) || $0 == partition.leader && $0 != id }
+            return reason == .silent
+                ? election.result(without: id, in: partition)
+                : election.result(of: partition, from: partition)
+        }
+    }
+}
