@@ -87,6 +87,13 @@ groups:
         annotations:
           summary: "{{ $value }} partitions have a replica that is not in sync"
           description: A long move causes this too. `strom cluster status` tells the two apart.
+      - alert: StromBrokerHeldOut
+        expr: max by (namespace, job, broker, reason) (strom_broker_held_out) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "Broker {{ $labels.broker }} is held out, because it is {{ $labels.reason }}"
+          description: Its partitions have one copy less in sync. Check its disk, its processors and its network.
       - alert: StromReplicasOffline
         expr: strom_replicas_offline > 0
         labels: {severity: critical}

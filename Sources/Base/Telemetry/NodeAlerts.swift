@@ -22,6 +22,8 @@ package struct NodeAlert: Sendable, Equatable {
         case cordonedDirectory
         /// A follower had stopped asking for a partition, and has begun again.
         case neglectedReplica
+        /// A silent or slow broker is kept out of in-sync sets, or out of the lead.
+        case heldOutBroker
         /// The object store lacks objects of a partition, or has damaged them.
         case lostObjects
         /// The settings of a node in a cluster have no login for the other nodes.
@@ -118,7 +120,7 @@ extension NodeAlert.Kind {
     package var isSuggestion: Bool {
         [
             .skippedChanges, .openControllers, .maskedTables, .looseTrust,
-            .ineffectiveAcl,
+            .ineffectiveAcl, .heldOutBroker,
             .cordonedDirectory, .unsortedLists, .crossingZones,
             .refusedProducer, .testing,
         ].contains(self)

@@ -12,7 +12,7 @@ extension Replica {
     ///
     /// A fetch that is rejected, or that reveals a diverging log, does not count as progress.
     ///
-    /// - Returns: when to review the in-sync set, if the follower has caught up or must replace this leader.
+    /// - Returns: when to review the in-sync set, if the follower has caught up, must replace this leader, or is ahead of another.
     package func note(
         fetchBy follower: Int32, brokerEpoch: Int64, at offset: Offset, _ request: ReadRequest,
         now: Instant
@@ -29,7 +29,9 @@ extension Replica {
                 follower, brokerEpoch: brokerEpoch, end: offset, leaderEnd: state.endOffset, at: now
             )
             guard isKnown else { return (.withNextImage, false, []) }
-            let next: NextProposal? = state.canJoin(follower) ? .now : nil
+            let next: NextProposal? =
+                state.canJoin(follower)
+                ? .now : state.inSync.timeFollowers(at: now) ? .inEachRound : nil
             return (next, state.inSync.isStuck(follower), state.advance())
         }
         tell(loops)
@@ -74,7 +76,7 @@ extension Replica {
 
     /// Decides which change of the in-sync set is due; nil for none.
     ///
-    /// A follower leaves the set after it was behind for `maxLagMs`. One that is eligible joins it
+    /// A follower leaves the set after it was behind for `maxLagMs`, or when it is slow. One that is eligible joins it
     /// when it has caught up. A leader whose log is out of service leaves it to the other members (ST3).
     /// A proposal without an answer is made again. Each one says that an unclean election is over.
     package func proposeInSync(
@@ -128,7 +130,7 @@ extension Replica {
     }
 
     /// When the in-sync set is to be looked at again.
-    package enum NextProposal { case now, withNextImage }
+    package enum NextProposal { case now, withNextImage, inEachRound }
 
     /// Takes the controller's answer to the proposal of an epoch.
     ///
@@ -205,6 +207,7 @@ extension Replica.State {
         guard laggards.isEmpty, !mustConfirmInSync else {
             return inSync.members.filter { !laggards.contains($0) }
         }
+        if let slow = inSync.slowMember { return inSync.members.filter { $0 != slow } }
         let candidate = inSync.candidate(
             highWatermark: highWatermark, epochStart: epochStart, at: now, isEligible: isEligible)
         guard let candidate else { return isRecovering ? inSync.members : nil }

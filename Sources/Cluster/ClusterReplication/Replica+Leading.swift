@@ -133,7 +133,7 @@ extension Replica.State {
         } else if case .derived = writeAdmission {
             return try leadMirror(origin)
         }
-        guard requiredAcks != -1 || inSync.members.count >= minInsyncReplicas else {
+        guard requiredAcks != -1 || hasEnoughReplicas(now: now) else {
             throw .notEnoughReplicas
         }
         guard let log else { throw .log(.outOfService) }

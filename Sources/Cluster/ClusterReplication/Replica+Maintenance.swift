@@ -30,6 +30,10 @@ extension Replica {
             state.isShared = image.replicas.count > 1
             state.isRecovering = image.leaderRecoveryState == PartitionImage.isRecovering
             state.minInsyncReplicas = image.minInSync(configuration.minInsyncReplicas)
+            // A record of an `async` topic is safe only by the number of its copies.
+            state.inSync.floor =
+                configuration.durability == .sync
+                ? image.inSyncFloor(configuration.minInsyncReplicas) : nil
             state.unconfirmedEpoch = image.formerMembers.isEmpty ? nil : image.partitionEpoch
             state.uncleanEpoch = image.uncleanEpoch
             state.lossCount = image.lossCount

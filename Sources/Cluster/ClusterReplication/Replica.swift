@@ -19,6 +19,7 @@ import Syscalls
 /// - `Replica+Leading`: appends of producers and coordinators
 /// - `Replica+Committing`: syncs, the high watermark, and the wake-up of producers
 /// - `Replica+Followers`: what the leader knows of them, the in-sync set
+/// - `Replica+Pace`: followers that are held out because they are slow
 /// - `Replica+Following`: what a follower fetches
 /// - `Replica+Elections`: what the controller needs to know before it chooses a leader
 /// - `Replica+Truncation`: what a follower removes
@@ -89,6 +90,8 @@ package final class Replica: Sendable {
         var leaderAcks: LeaderAcks = LeaderAcks()
         /// With fewer members in sync acks=all is rejected, and nothing is committed.
         var minInsyncReplicas = 1
+        /// Until then acks=all is accepted with fewer members, because others are about to join.
+        var expectsReturnsUntil: Timestamp?
         /// Whether the leader was elected from outside the in-sync set, and the controller waits to hear that it leads.
         var isRecovering = false
         /// What it has to do before it says so.

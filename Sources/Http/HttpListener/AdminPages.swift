@@ -133,6 +133,10 @@ package struct AdminPages: Sendable {
         writeOtherNodes(to: &page)
         page.begin(Metrics.fencedBrokers)
         page.sample(value: Int64(broker.image.brokers.values.count { $0.isFenced }))
+        page.begin(Metrics.heldOutBrokers)
+        for (id, reason) in broker.inSync.slowFollowers.heldOut {
+            page.sample("\(id)", reason, value: 1)
+        }
         page.begin(Metrics.topics)
         page.sample(value: Int64(broker.image.topics.count))
         page.write(broker.replication.partitionHealth)

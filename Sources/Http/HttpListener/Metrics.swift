@@ -132,6 +132,11 @@ package enum Metrics {
     static let fencedBrokers = Metric(
         "strom_brokers_fenced", .gauge,
         help: "Registered brokers that clients cannot use: most are down.")
+    static let heldOutBrokers: Metric = Metric(
+        "strom_broker_held_out", .gauge, by: "broker", "reason",
+        help:
+            "1 for a broker that the controller or this leader holds out, because it is `silent` or `slow`."
+    )
     static let topics = Metric("strom_topics", .gauge, help: "Topics in the cluster.")
     static let offlinePartitions = Metric(
         "strom_partitions_offline", .gauge, help: "Partitions in the cluster without a leader.")
@@ -246,7 +251,7 @@ package enum Metrics {
             journalBytes, diskFault, diskCordoned, diskTotal,
             diskAvailable, quorumLeader, quorumEpoch, quorumElections, quorumVoters, quorumLag,
             quorumSilentVoters, quorumVoteLost, unreachableBrokers,
-            fencedBrokers, topics, offlinePartitions, underReplicatedPartitions,
+            fencedBrokers, heldOutBrokers, topics, offlinePartitions, underReplicatedPartitions,
             underMinInSyncPartitions, inSyncShrinks, inSyncExpansions, followerLag, repairedBatches,
             certificateExpiry, alerts,
             replicas, offlineReplicas,

@@ -35,6 +35,8 @@ final class CopiedPartitions {
     private var producers: ProducerActivity
     /// When the partitions were read last.
     private var readAt: Instant?
+    /// When the follower was sent records, until it fetches again.
+    var sentAt: Instant?
 
     init(beside producers: ProducerActivity) { self.producers = producers }
 

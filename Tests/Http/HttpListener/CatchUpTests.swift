@@ -54,4 +54,13 @@ import Testing
         ]
         #expect(counts == [0, 0, 0, 0, 1])
     }
+
+    @Test func `of two brokers that hold each other out, exactly one is awaited`() {
+        let counts = ([1, 2, 3] as [Int32]).map { node in
+            var probe = CatchUp(node: node)
+            _ = awaited(&probe, [[1, 2, 3]])
+            return awaited(&probe, [[3, 2], [1, 2]])
+        }
+        #expect(counts == [0, 0, 1])
+    }
 }

@@ -200,7 +200,8 @@ def test_hanging_together() -> None:
 
 def test_hanging_directory() -> None:
     """Only the replicas in the directory that hangs leave their in-sync sets."""
-    with three_nodes(prefix="second") as (first, second, _third):
+    # Until the broker notices its drive, all its replicas wait, and would be held out as slow.
+    with three_nodes(prefix="second", settings=["strom.replica.slow.ms=0"]) as (first, second, _third):
         names = [topic(first, ALL) for _ in range(4)]
         stuck = [name for name in names if Path(second.drive, f"{name}-0").exists()]
         assert len(stuck) == 2, stuck

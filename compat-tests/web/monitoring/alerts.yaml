@@ -16,6 +16,7 @@ tests:
       - {series: 'strom_partitions_offline{job="strom",instance="a"}', values: 1x60}
       - {series: 'strom_partitions_under_min_isr{job="strom",instance="a"}', values: 1x60}
       - {series: 'strom_partitions_under_replicated{job="strom",instance="a"}', values: 1x60}
+      - {series: 'strom_broker_held_out{job="strom",instance="a",broker="3",reason="slow"}', values: 1x60}
       - {series: 'strom_quorum_voters{job="strom",instance="a"}', values: 2x60}
       - {series: 'strom_replicas_offline{job="strom",instance="a"}', values: 2x60}
       - {series: 'strom_disk_bytes{job="strom",instance="a"}', values: 1000x60}
@@ -43,7 +44,7 @@ tests:
     promql_expr_test:
       - expr: count(count by (alertname) (ALERTS{alertstate="firing"}))
         eval_time: 1h
-        exp_samples: [{labels: "{}", value: 28}]
+        exp_samples: [{labels: "{}", value: 29}]
   - name: sound
     interval: 1m
     input_series:

@@ -13,6 +13,10 @@ extension BrokerSettings {
             "Time in milliseconds after which a follower is out of sync if it has not caught up."
         ),
         Setting(
+            "strom.replica.slow.ms", .int, "100", in: .atLeast(0),
+            "Time in milliseconds after which a follower is late with a record that enough other replicas have. One that is often late, or ten times as late, leaves the in-sync set for a while. 0 turns this off. Topics with `async` durability keep their slow followers."
+        ),
+        Setting(
             "replica.socket.timeout.ms", .int, "30000",
             "Timeout in milliseconds of a follower's connection to its leader."),
         Setting(

@@ -2,6 +2,8 @@
 package struct ReplicationConfiguration: Sendable, Equatable {
     /// A follower that was behind for longer leaves the in-sync set.
     package var maxLagMs: Int64
+    /// A follower is late when a record waits so long for it; 0 if no follower leaves for that.
+    package var slowMs: Int64
     /// The timeout of a fetch, in addition to ``fetchWaitMs``.
     package var socketTimeoutMs: Int64
     package var fetchMaxBytes: Int32
@@ -28,6 +30,7 @@ package struct ReplicationConfiguration: Sendable, Equatable {
 
     init(_ values: SettingValues) {
         maxLagMs = values.number("replica.lag.time.max.ms")
+        slowMs = values.number("strom.replica.slow.ms")
         socketTimeoutMs = values.number("replica.socket.timeout.ms")
         fetchMaxBytes = values.number("replica.fetch.max.bytes")
         fetchWaitMs = values.number("replica.fetch.wait.max.ms")

@@ -23,11 +23,13 @@ private struct InSyncRequests {
 
 /// Asks the controller to change the in-sync sets of the partitions that this broker leads.
 package final class InSyncProposer: Sendable {
+    package let slowFollowers: SlowFollowers
     private let core: BrokerCore
     private let inSyncRequests = Lock(InSyncRequests())
 
     init(_ core: BrokerCore) {
         self.core = core
+        slowFollowers = SlowFollowers(core)
     }
 
     /// Notes how far another broker has copied a partition that this one leads.
@@ -49,6 +51,7 @@ package final class InSyncProposer: Sendable {
             admitFollowers()
         case .withNextImage:
             inSyncRequests.withLock { $0.outdated[ObjectIdentifier(replica)] = replica }
+        case .inEachRound: slowFollowers.watch(replica)
         case nil: break
         }
     }
@@ -69,14 +72,17 @@ package final class InSyncProposer: Sendable {
         sendInSyncRequest()
     }
 
-    /// Looks for followers that have fallen behind, twice in the time that they may take.
+    /// Looks for followers that have fallen behind, twice in the time that they may take, and for slow ones in each round.
     var tasks: [PeriodicTask] {
         [
             PeriodicTask(everyMs: max(1, core.configuration.replication.maxLagMs / 2)) {
                 [self] round in
                 guard !round.hasPaused, core.image.brokers.count > 1 else { return }
                 requestInSync(core.replicas.all.filter(\.mayChangeInSync))
-            }
+            },
+            PeriodicTask { [self] round in
+                if core.isClustered { requestInSync(slowFollowers.review(at: round.now)) }
+            },
         ]
     }
 
@@ -154,7 +160,7 @@ package final class InSyncProposer: Sendable {
                 switch next {
                 case .now: requests.waiting[ObjectIdentifier(replica)] = replica
                 case .withNextImage: requests.outdated[ObjectIdentifier(replica)] = replica
-                case nil: break
+                case .inEachRound, nil: break
                 }
             }
         }

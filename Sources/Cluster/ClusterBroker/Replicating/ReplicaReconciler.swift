@@ -1,4 +1,5 @@
 import Bytes
+import ClusterController
 import ClusterMetadata
 import ClusterReplication
 import Configuration
@@ -166,6 +167,11 @@ final class ReplicaReconciler: Sendable {
         prepare(replica, configuration, in: image)
         guard partition.leader != node || mayLead && prepareToLead(replica, partition) else {
             return
+        }
+        if partition.leader == node {
+            replica.expectReturns(to: partition, now: wallClock.withLock { $0 }) {
+                image.canBeInSync(($0, -1), with: partition)
+            }
         }
         if let first = replica.applyPartitionChange(partition, on: node, configuration) {
             fetchers.context.truncate(first)

@@ -15,7 +15,11 @@ package struct InSyncSet: Sendable {
     private(set) var partitionEpoch: Int32 = -1
     /// The set that the controller was asked for.
     private(set) var proposal: [Member]?
-    private var followers: [Follower] = []
+    var followers: [Follower] = []
+    /// So many members must remain when a slow one leaves; nil where none leaves for that.
+    var floor: Int?
+    /// Whether the pace of the followers is reviewed in each round.
+    var isUnderReview: Bool = false
     /// Brokers that fetch, but are followers only in a newer image than this broker has.
     private var strangers: [Follower] = []
 
@@ -23,7 +27,7 @@ package struct InSyncSet: Sendable {
     package typealias Member = (id: Int32, epoch: Int64)
 
     /// What a leader knows of another broker that holds the partition.
-    private struct Follower {
+    struct Follower {
         let id: Int32
         /// Which of its incarnations it fetched in.
         var brokerEpoch: Int64 = -1
@@ -42,6 +46,7 @@ package struct InSyncSet: Sendable {
         var repeats = 0
         /// When it last had everything; nil until that is measured.
         var caughtUpAt: Instant?
+        var pace: FollowerPace = FollowerPace()
     }
 
     /// Takes over what the controller has decided.
@@ -107,7 +112,11 @@ package struct InSyncSet: Sendable {
             return false
         }
         // A new incarnation may have another disk.
-        if followers[index].brokerEpoch != brokerEpoch { followers[index].start = .zero }
+        if followers[index].brokerEpoch != brokerEpoch {
+            followers[index].start = .zero
+            followers[index].pace = FollowerPace()
+        }
+        followers[index].pace.note(end: end, at: now)
         if end >= leaderEnd {
             followers[index].caughtUpAt = now
         } else if end >= followers[index].leaderEnd, let earlier = followers[index].fetchedAt {
@@ -179,13 +188,13 @@ package struct InSyncSet: Sendable {
     var followerCount: Int { followers.count }
 
     /// Whether a follower has so much that it can become a member: all that is committed, and all that the leader
-    /// had when its epoch began (KIP-966 relies on it).
+    /// had when its epoch began (KIP-966 relies on it); false while it is held out.
     func canJoin(_ id: Int32, highWatermark: Offset, epochStart: Offset) -> Bool {
         guard proposal == nil, !members.contains(id),
             let follower = followers.first(where: { $0.id == id }), follower.hasFetched,
             let end = follower.end
         else { return false }
-        return end >= highWatermark && end >= epochStart
+        return end >= highWatermark && end >= epochStart && !isHeldOut(follower)
     }
 
     /// The follower to propose next: it can join, has fetched just now, and is eligible in the incarnation of that fetch.

@@ -62,6 +62,10 @@ struct FollowerFetch: Waiting {
             }
             copied = known
         }
+        if let sentAt = copied.sentAt.take() {
+            context.broker.inSync.slowFollowers.note(
+                turnMs: context.loop.now.milliseconds(since: sentAt), of: follower.id)
+        }
         let named = Fetch.targets(request, version: context.version)
         let forgotten = request.forgottenTopicsData.flatMap { topic in
             topic.partitions.map { (RequestedTopic.id(topic.topicId), $0) }
@@ -100,6 +104,7 @@ struct FollowerFetch: Waiting {
         while true {
             let reading = copied.read(limits, in: loop)
             guard !reading.isUrgent, reading.byteCount == 0, !loop.isDue(deadline) else {
+                if reading.byteCount > 0 { copied.sentAt = loop.now }
                 return answer(reading)
             }
             if copied.isOutside {

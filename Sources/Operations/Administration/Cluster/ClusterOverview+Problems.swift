@@ -3,6 +3,7 @@ import Configuration
 import Encoding
 import KafkaClient
 import KafkaMessages
+import Telemetry
 
 extension ClusterOverview {
     /// The problems that an operator should fix, causes before their effects.
@@ -42,6 +43,7 @@ extension ClusterOverview {
                     "Their brokers were unregistered. Delete the topic and create it again; that also "
                     + "deletes the records of its other partitions.",
                 options)
+        case .heldOutBrokers: risks.filter(explainsMissingReplicas)
         case .inSyncReplicas:
             outage(
                 of: underReplicated, "with a replica that is not in sync",
@@ -53,13 +55,19 @@ extension ClusterOverview {
         }
     }
 
+    private var risks: [ClusterProblem] {
+        var seen: Set<String> = []
+        return alerts.flatMap(\.risks).filter { seen.insert($0.sentence).inserted }
+    }
+
+    /// A broker that is held out is a problem only while partitions lack it, and no other problem says why.
+    private func explainsMissingReplicas(_ risk: ClusterProblem) -> Bool {
+        risk.kind == NodeAlert.Kind.heldOutBroker.rawValue && !underReplicated.isEmpty
+    }
+
     /// Work in progress, and changes that would make a healthy cluster safer.
     package func suggestions(options: String = "") -> [ClusterProblem] {
-        var seen: Set<String> = []
-        let risks: [ClusterProblem] = alerts.flatMap(\.risks).filter {
-            seen.insert($0.sentence).inserted
-        }
-        return risks
+        risks.filter { !explainsMissingReplicas($0) }
             + outage(
                 of: moving, "moving to other brokers",
                 advice:

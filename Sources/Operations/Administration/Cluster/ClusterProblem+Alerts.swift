@@ -25,8 +25,9 @@ extension DescribeNodeResponse {
     /// The node's own suggestions: risks that do not keep it from working.
     var risks: [ClusterProblem] {
         suggestions.map {
-            // Every node reports the ACLs of the cluster.
-            let isOwn: Bool = $0.kind != NodeAlert.Kind.ineffectiveAcl.rawValue
+            // Every node reports the ACLs of the cluster, and the brokers that the controller holds out.
+            let kind: NodeAlert.Kind? = NodeAlert.Kind(rawValue: $0.kind)
+            let isOwn: Bool = kind != .ineffectiveAcl && kind != .heldOutBroker
             return ClusterProblem(
                 node: isOwn ? nodeId : nil,
                 sentence: (isOwn ? "node \(nodeId): " : "") + $0.problem,

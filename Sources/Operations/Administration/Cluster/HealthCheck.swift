@@ -4,7 +4,8 @@
 /// the command while Prometheus stays silent.
 package enum HealthCheck: CaseIterable, Sendable {
     case leader, absentNodes, alertsOfNodes, runningNodes, alertsOfPartitions, minInSyncReplicas
-    case failedPartitions, strandedPartitions, lostPartitions, inSyncReplicas, voters
+    case failedPartitions, strandedPartitions, lostPartitions, heldOutBrokers, inSyncReplicas,
+        voters
 
     /// The rules for Prometheus that fire for the same problems.
     package var rules: [String] {
@@ -16,6 +17,7 @@ package enum HealthCheck: CaseIterable, Sendable {
         case .runningNodes: ["StromBrokerFenced", "StromNodeBehind", "StromVoteLost"]
         case .minInSyncReplicas: ["StromPartitionsRefuseWrites"]
         case .failedPartitions, .strandedPartitions, .lostPartitions: ["StromPartitionsOffline"]
+        case .heldOutBrokers: ["StromBrokerHeldOut"]
         case .inSyncReplicas: ["StromPartitionsUnderReplicated"]
         case .voters: ["StromTwoVoters"]
         }

@@ -140,6 +140,29 @@ struct ClusterOverviewTests {
         #expect(suggestions((2, false)).isEmpty)
     }
 
+    @Test func `a broker that is held out is named once, and before the partitions that lack it`() {
+        var held = DescribeNodeResponse.Suggestions()
+        held.kind = "heldOutBroker"
+        held.problem = "node 3 is held out"
+        let alerts = ([1, 2] as [Int32]).map { node in
+            var told = DescribeNodeResponse()
+            told.nodeId = node
+            told.suggestions = [held]
+            return told
+        }
+        let voters = [Copy(node: 1), Copy(node: 2), Copy(node: 3)]
+        let lacking = overview(
+            voters: voters, partitions: [([1, 2, 3], [1, 2], 1)], alerts: alerts)
+        let whole = overview(voters: voters, alerts: alerts)
+        #expect(
+            lacking.problems().map(\.sentence) == [
+                "node 3 is held out", "1 partition with a replica that is not in sync: t:0",
+            ])
+        #expect(lacking.suggestions().isEmpty)
+        #expect(whole.problems().isEmpty)
+        #expect(whole.suggestions().map(\.sentence) == ["node 3 is held out"])
+    }
+
     @Test
     func `a dead node comes before the election that waits for it, with the price of its removal`()
     {
