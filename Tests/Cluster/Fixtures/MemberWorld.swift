@@ -90,14 +90,15 @@ final class MemberWorld {
     /// A heartbeat of a broker that has replayed everything, or all up to `offset`.
     func beat(
         _ id: Int32, offset: Int64? = nil, epoch: Int64? = nil, wantsFence: Bool = false,
-        wantsShutdown: Bool = false, offline: [Uuid] = [], disks: DiskReport = .sound
+        wantsShutdown: Bool = false, offline: [Uuid] = [], disks: DiskReport = .sound,
+        peers: PeerReport = PeerReport()
     ) throws -> Heartbeat.Answer {
         try controller.answer(
             Heartbeat(
                 broker: id, epoch: epoch ?? epochs[id] ?? -1,
                 metadataOffset: Offset(rawValue: offset ?? Int64(recordCount - 1)),
                 wantsFence: wantsFence, wantsShutdown: wantsShutdown,
-                offlineDirectories: offline, disks: disks),
+                offlineDirectories: offline, disks: disks, peers: peers),
             at: instant, now: now
         ).value
     }

@@ -35,6 +35,22 @@ import Testing
         #expect(pauseDetector.mayBeSucceeded(by: 3, at: instant(30_001)))
     }
 
+    @Test func `a broker may be withdrawn while it hears nobody, and just after a pause`() {
+        let pauseDetector = PauseDetector(limitMs: 9000)
+        func mayBeWithdrawn(at time: Int64, hearsController: Bool) -> Bool {
+            pauseDetector.mayBeWithdrawn(for: 2, at: instant(time)) { hearsController }
+        }
+        pauseDetector.note(fetchBy: 2, at: instant(0))
+        for time in [0, 500] as [Int64] { _ = pauseDetector.check(at: instant(time)) }
+        #expect(!mayBeWithdrawn(at: 700, hearsController: false))
+        #expect(mayBeWithdrawn(at: 701, hearsController: false))
+        #expect(!mayBeWithdrawn(at: 701, hearsController: true))
+        #expect(mayBeWithdrawn(at: 2000, hearsController: true))
+        for time in [2000, 2500] as [Int64] { _ = pauseDetector.check(at: instant(time)) }
+        #expect(mayBeWithdrawn(at: 2700, hearsController: true))
+        #expect(!mayBeWithdrawn(at: 2701, hearsController: true))
+    }
+
     @Test func `a broker that stood still or lacks metadata has not lost its controller`() {
         let pauseDetector = PauseDetector(limitMs: 9000)
         pauseDetector.confirm(heartbeatSentAt: instant(0))
