@@ -90,7 +90,8 @@ import Testing
         let world = try MemberWorld(brokers: 1...3)
         try world.create("t", on: [[3, 2, 1]])
         _ = try world.controller.decide(now: world.now) {
-            $0.add(.featureLevel(FeatureLevelRecord(name: SupportedFeature.clusterVersion, level: 4)))
+            $0.add(
+                .featureLevel(FeatureLevelRecord(name: SupportedFeature.clusterVersion, level: 4)))
         }
         let count = world.recordCount
         try silence(3, in: world)
