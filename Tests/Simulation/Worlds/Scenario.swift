@@ -47,6 +47,13 @@ package struct Scenario: Sendable, CustomStringConvertible {
     /// All scenarios, the slowest first.
     package static let all = [
         Scenario("cluster", seeds: 100, steps: 40) { try ClusterWorld(seed: $0) },
+        Scenario(
+            "pauses", seeds: 100, steps: 3,
+            minEventsPerSeed: [
+                "withdrawals": 0.15, "dropped followers": 0.2, "needed followers": 0.2,
+                "refused copies": 0.15, "leaders without a mark": 0.1, "nudges": 0.5,
+            ]
+        ) { try PauseWorld(seed: $0) },
         Scenario("registry", seeds: 12, steps: 40) {
             try ClusterWorld(seed: $0, hasRegistry: true)
         },

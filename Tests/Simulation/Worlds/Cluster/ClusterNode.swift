@@ -36,6 +36,8 @@ final class ClusterNode {
     var isMember = true
     /// Whether only the operator starts it again.
     var isKeptOff = false
+    /// Whether its settings make it act as version 0.5.0 does when others fall silent or slow.
+    var hasLastRelease: Bool = false
     private var stage = Stage.off
     /// The process, once it has a broker.
     private(set) var life: SimulatedProcess?

@@ -78,6 +78,12 @@ struct ClusterSettings {
         values["remote.log.manager.task.retry.backoff.max.ms"] = "2000"
     }
 
+    /// Lets only faults change leaders.
+    mutating func keepLeaders() { values["auto.leader.rebalance.enable"] = "false" }
+
+    /// Founds the cluster at the level of version 0.5.0.
+    mutating func holdBack() { values["strom.feature.upgrade.enable"] = "false" }
+
     /// Gives tables a store of their own.
     mutating func nameLake() { values["strom.lake.store"] = "file:///lake" }
 
@@ -88,6 +94,12 @@ struct ClusterSettings {
         values["log.dirs"] = node.paths.joined(separator: ",")
         values["listeners"] = "PLAINTEXT://\(node.address)"
         values["advertised.listeners"] = values["listeners"]
+        if node.hasLastRelease {
+            values["controller.quorum.fetch.timeout.ms"] = "2000"
+            values["strom.broker.silence.timeout.ms"] = "0"
+            values["strom.replica.slow.ms"] = "0"
+            values["strom.client.nudge"] = "off"
+        }
         if hasZones {
             let first = RelayChecker.firstPort
             values["quota.window.num"] = "2"

@@ -63,7 +63,10 @@ extension ClusterWorld {
     /// Partitions whose last copy the operator has lost get an unclean election.
     func awaitHealth() throws {
         var rounds = 0
-        try wait(ailment ?? "the cluster does not stay healthy", breaking: "OP1") {
+        // A follower that was slow again and again is held out for up to five minutes.
+        let seconds: Int = earlyChanges == nil ? 60 : 400
+        try wait(ailment ?? "the cluster does not stay healthy", breaking: "OP1", seconds: seconds)
+        {
             rounds = ailment == nil ? rounds + 1 : 0
             if rounds == 0, isSettled { try electAfterLosses() }
             // The controller spreads diskless leaders once a second.

@@ -42,9 +42,9 @@ extension ClusterWorld {
 
     func wait(
         _ currentProblem: @autoclosure () -> String, breaking statement: String = "RF1",
-        until condition: () throws -> Bool
+        seconds: Int = 60, until condition: () throws -> Bool
     ) throws {
-        for _ in 0..<600 {
+        for _ in 0..<seconds * 10 {
             if try condition() { return }
             try pass(100)
         }

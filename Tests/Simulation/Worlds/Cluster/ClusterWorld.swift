@@ -30,6 +30,7 @@ internal import Telemetry
 /// - `ClusterWorld+Clocks`, `ClusterWorld+Disks`: wrong clocks, full disks, damaged files
 /// - `ClusterWorld+Refusals`: calls that disks refuse
 /// - `ClusterWorld+LateMetadata`: nodes that hear of changes late
+/// - `Pauses`: one silent or slow machine at a time
 /// - `ClusterWorld+Voters`: changes of the voters
 /// - `Operator`: procedures of the manual, with every other seed
 /// - `ClusterWorld+Health`, `ClusterWorld+Settling`: what returns when the faults end
@@ -46,6 +47,8 @@ package final class ClusterWorld: SeededWorld {
     var hadFaults = false
     var random: SeededGenerator
     var checkers = ClusterCheckers()
+    /// Nil unless a ``PauseWorld`` has begun a fault.
+    var earlyChanges: EarlyChanges?
     let rates: FaultRates
     let minInsyncReplicas: Int
     /// What has happened, oldest first.
@@ -94,10 +97,11 @@ package final class ClusterWorld: SeededWorld {
     /// With `hasLake` the topics of producers and of transactions are tables; with `hasQueues` a share group reads them.
     /// With `hasBalancer` the balancer takes the operator's place.
     /// One that `isSmall` has three nodes, short time-outs and no operator.
+    /// With `hasPauses` the caller causes all faults. One that `isHeldBack` has nodes and the level of version 0.5.0.
     package init(
         seed: UInt64, hasRegistry: Bool = false, hasLake: Bool = false, hasQueues: Bool = false,
         hasBalancer: Bool = false, isSmall: Bool = false, isDiskless: Bool = false,
-        hasZones: Bool = false
+        hasZones: Bool = false, hasPauses: Bool = false, isHeldBack: Bool = false
     ) throws {
         self.hasQueues = hasQueues
         schemas = hasRegistry ? Schemas((0, [:])) : nil
@@ -105,12 +109,12 @@ package final class ClusterWorld: SeededWorld {
         let diskless = isDiskless ? DisklessCluster(seed: random.next()) : nil
         self.diskless = diskless
         let count = hasBalancer ? 5 : isSmall ? diskless?.nodeCount ?? 3 : random.pick([3, 3, 5])
-        plan = hasRegistry || hasBalancer || isSmall ? [] : Operator.plan(of: seed)
+        plan = hasRegistry || hasBalancer || isSmall || hasPauses ? [] : Operator.plan(of: seed)
         // A procedure may need another machine.
         stage = ClusterStage(
             nodes: count + plan.count + (diskless?.rivalsLeft ?? 0), seed: random.next(),
             relays: hasZones ? RelayChecker(reportingTo: checkers.records) : nil)
-        rates = FaultRates(&random, risksVoters: plan.isEmpty && !isSmall)
+        rates = FaultRates(&random, risksVoters: plan.isEmpty && !isSmall && !hasPauses)
         minInsyncReplicas = random.pick([1, 2])
         var workload = SeededGenerator(seed: ~seed)
         hasTransactions = workload.happens(isDiskless ? 0.6 : 0.3) || hasLake || hasQueues
@@ -131,6 +135,8 @@ package final class ClusterWorld: SeededWorld {
         if hasLake, store == nil { settings.nameLake() }
         if let diskless { settings.doWithoutDisks(hasArchive: diskless.hasArchive) }
         if hasQueues { settings.shortenLocks() }
+        if hasPauses { settings.keepLeaders() }
+        if isHeldBack { settings.holdBack() }
         settings.hasZones = hasZones
         if hasBalancer {
             settings.balanceQuickly()
@@ -144,6 +150,7 @@ package final class ClusterWorld: SeededWorld {
             let node = addMachine(id: id, disks: disks)
             node.isMember = true
             node.isKeptOff = false
+            node.hasLastRelease = isHeldBack && random.happens(0.5)
         }
         for node in nodes { try start(node) }
     }
@@ -237,6 +244,8 @@ package final class ClusterWorld: SeededWorld {
         life.planTurn()
         life.planMarkers()
         try checkers.check(life)
+        try earlyChanges?.check(life.broker.image, at: stage.now)
+        if earlyChanges != nil { try Leases.check(machines) }
         try diskless?.checker.noteImage(of: life)
         for losses in electionLosses {
             losses.watch(life)

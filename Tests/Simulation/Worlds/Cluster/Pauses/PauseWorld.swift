@@ -1,0 +1,273 @@
+internal import Bytes
+internal import ClusterBroker
+internal import ClusterController
+internal import ClusterMetadata
+internal import KafkaProtocol
+internal import QuorumSimulation
+internal import SimulationCore
+internal import StorageSimulation
+internal import Syscalls
+
+/// A cluster with the default timeouts that meets one silent or slow machine at a time, and recovers in between.
+///
+/// With one fault at a time it is known what must not change before a session ends (``EarlyChanges``), and what must.
+/// Each fault gets its own topics and clients (``Trial``), beside those of every ``ClusterWorld``. Every fourth cluster
+/// begins at the level of version 0.5.0, and is upgraded; its last fault but one meets the new level on its way.
+package final class PauseWorld: SeededWorld {
+    private enum Fault: CaseIterable {
+        case pause
+        case isolation
+        case cutLink
+        case pauseOfAll
+        case pauseOfOthers
+        case stutter
+        /// A member of the in-sync set stops while a follower is held out.
+        case secondLoss
+
+        var allowance: EarlyChanges.Allowance {
+            switch self {
+            case .pauseOfAll: .nothing
+            case .cutLink: .drops
+            case .pause, .isolation, .pauseOfOthers, .stutter, .secondLoss: .withdrawals
+            }
+        }
+    }
+
+    private let world: ClusterWorld
+    private let seed: UInt64
+    private var random: SeededGenerator
+    private var trialCount: Int = 0
+    /// From when on a silent broker must be withdrawn; nil at the level of version 0.5.0.
+    private var withdrawsFrom: Int64?
+    package private(set) var eventCounts: [String: Int] = [:]
+
+    package var trace: [String] { world.trace }
+
+    package init(seed: UInt64) throws {
+        self.seed = seed
+        random = SeededGenerator(seed: ~seed)
+        withdrawsFrom = seed % 4 == 3 ? nil : 0
+        world = try ClusterWorld(seed: seed, hasPauses: true, isHeldBack: withdrawsFrom == nil)
+    }
+
+    package func run(steps: Int) throws {
+        try world.awaitClients()
+        for step in 0..<steps {
+            let raisesLevel: Bool = withdrawsFrom == nil && step >= steps - 2
+            if raisesLevel { try replaceLastRelease() }
+            let fault: Fault = random.pick(raisesLevel ? [.pause, .isolation] : Fault.allCases)
+            try run(fault, raisingLevel: raisesLevel)
+        }
+        try world.settleClients()
+        world.clients?.end()
+        if seed % 16 == 5 { try stutterForTenMinutes() }
+    }
+
+    // MARK: Trials
+
+    private func run(_ fault: Fault, raisingLevel raisesLevel: Bool) throws {
+        let trial: Trial = try beginTrial(allowing: fault.allowance)
+        let durationMs: Int = random.pick([400, 900, 1_500, 3_000, 4_500, 4_500, 16_000])
+        trial.beginClients(lateMs: random.number(in: 1_000..<3_000))
+        try world.pass(random.number(in: 1_000..<1_600))
+        if raisesLevel { try raiseLevel() }
+        world.note("\(fault) of \(trial.victim.name), for \(durationMs) ms")
+        world.hadFaults = true
+        switch fault {
+        case .pause:
+            world.pause(trial.victim)
+            try awaitWithdrawal(in: trial, durationMs: durationMs)
+        case .isolation:
+            world.silence(trial.victim)
+            try awaitWithdrawal(in: trial, durationMs: durationMs)
+        case .cutLink: try cutLink(in: trial, durationMs: durationMs)
+        case .pauseOfAll: try pauseAll(durationMs: min(durationMs, 6_000))
+        case .pauseOfOthers: try pauseOthers(in: trial)
+        case .stutter:
+            try stutter(trial.victim, pauseMs: 300, periodMs: 1_000, times: 8)
+            try checkDropped(in: trial)
+        case .secondLoss: try loseAnother(in: trial)
+        }
+        try end(trial)
+    }
+
+    private func beginTrial(allowing allowance: EarlyChanges.Allowance) throws -> Trial {
+        try recover()
+        trialCount += 1
+        let trial: Trial = try Trial(trialCount, in: world, &random)
+        world.earlyChanges = world.newestImage.map {
+            EarlyChanges(allowing: allowance, after: $0, at: world.stage.now)
+        }
+        return trial
+    }
+
+    private func end(_ trial: Trial) throws {
+        world.endFaults()
+        try world.pass(1_000)
+        try trial.stopClients()
+        try recover()
+        eventCounts.merge(try trial.check(), uniquingKeysWith: +)
+    }
+
+    private func recover() throws {
+        try world.recover()
+        try world.wait("a broker stays held out", breaking: "OP1", seconds: 400) {
+            world.newestImage?.brokers.values.allSatisfy { $0.heldOut == nil } == true
+        }
+    }
+
+    private func count(_ event: String) { eventCounts[event, default: 0] += 1 }
+
+    // MARK: Faults
+
+    private func awaitWithdrawal(in trial: Trial, durationMs: Int) throws {
+        let limitMs: Int = world.activeController === trial.victim ? 4_500 : 2_500
+        let mustWithdraw: Bool = withdrawsFrom.map { $0 <= world.stage.now } ?? false
+        try world.pass(min(limitMs, durationMs))
+        guard durationMs >= limitMs else { return }
+        if mustWithdraw {
+            let sets: [[Int32]] = trial.states(of: trial.usual).map(\.isr)
+            try hold(
+                "PA9", !sets.joined().contains(trial.victim.id),
+                "after \(limitMs) ms the sets of \(trial.usual.name) are \(sets)")
+            count("withdrawals")
+        }
+        try registerCopy(of: trial.victim)
+        try world.pass(durationMs - limitMs)
+    }
+
+    /// PA4: a copy of a broker does not take its place during its session.
+    private func registerCopy(of victim: ClusterNode) throws {
+        for node in world.nodes where node !== victim {
+            guard let life = node.life, life.broker.controller.isActive,
+                let known = life.broker.image.brokers[victim.id]
+            else { continue }
+            let copy: Registration = Registration(
+                id: known.id, incarnation: Uuid(high: 1, low: 1),
+                endpoints: [
+                    Endpoint(name: "PLAINTEXT", host: "copy", port: 1, securityProtocol: 0)
+                ],
+                rack: nil, directories: known.directories, features: known.features)
+            do throws(ClusterError) {
+                _ = try life.broker.controller.register(copy, at: life.now, now: life.wallTime)
+            } catch .duplicateBroker {
+                return count("refused copies")
+            }
+            throw Breach("PA4", "a copy of \(victim.name) has registered")
+        }
+    }
+
+    private func cutLink(in trial: Trial, durationMs: Int) throws {
+        let ends: [ClusterNode] = [trial.victim, trial.leader]
+        let isOneWay: Bool = random.happens(0.3)
+        let reachesController: Bool = !ends.contains { $0 === world.activeController }
+        world.note("the link to \(trial.leader.name) is cut\(isOneWay ? " in one direction" : "")")
+        world.stage.state.withLock { [from = ends[0].index, to = ends[1].index] state in
+            state.network.cut(from: from, to: to)
+            if !isOneWay { state.network.cut(from: to, to: from) }
+        }
+        try world.pass(min(durationMs, 2_000))
+        guard durationMs >= 2_000 else { return }
+        if reachesController { try checkDropped(in: trial) }
+        try world.pass(durationMs - 2_000)
+    }
+
+    private func checkDropped(in trial: Trial) throws {
+        guard !trial.leader.hasLastRelease else { return }
+        try hold(
+            "PA9", !trial.states(of: trial.usual)[1].isr.contains(trial.victim.id),
+            "\(trial.leader.name) keeps \(trial.victim.name) in \(trial.usual.name)-1")
+        count("dropped followers")
+    }
+
+    private func pauseAll(durationMs: Int) throws {
+        for node in world.nodes { world.pause(node) }
+        try world.pass(durationMs)
+        for node in world.nodes.shuffled(using: &random) {
+            world.resume(node)
+            try world.pass(random.number(in: 0..<10))
+        }
+    }
+
+    /// PA2: a write with acks=1 is answered without a quorum and without followers.
+    private func pauseOthers(in trial: Trial) throws {
+        for node in world.nodes where node !== trial.victim { world.pause(node) }
+        world.earlyChanges?.allowance = .everything
+        try world.pass(14_000)
+        let before: [Int] = trial.leaderAckCounts
+        try world.pass(1_000)
+        try hold(
+            "PA2", zip(before, trial.leaderAckCounts).allSatisfy { $0 < $1 },
+            "without a quorum, writes with acks=1 stay at \(before)")
+    }
+
+    private func stutter(_ node: ClusterNode, pauseMs: Int, periodMs: Int, times: Int) throws {
+        for _ in 0..<times {
+            world.pause(node)
+            try world.pass(pauseMs)
+            world.resume(node)
+            try world.pass(periodMs - pauseMs)
+        }
+    }
+
+    /// PA7: a follower that is held out returns when a partition needs it.
+    private func loseAnother(in trial: Trial) throws {
+        try stutter(trial.victim, pauseMs: 3_000, periodMs: 6_000, times: 1)
+        if trial.states(of: trial.usual)[1].isr.count < 3 { count("needed followers") }
+        world.earlyChanges?.allowance = .everything
+        trial.third.isKeptOff = true
+        random.happens(0.5) ? world.terminate(trial.third) : world.crash(trial.third, .kill)
+        var shortMs: Int = 0
+        for _ in 0..<50 {
+            try world.pass(100)
+            let isr: [Int32] = trial.states(of: trial.usual)[1].isr
+            shortMs += isr.count < 2 ? 100 : 0
+            try hold("PA7", shortMs <= 1_000, "\(trial.usual.name)-1 has only \(isr) in sync")
+        }
+        let failure: String? = trial.writer?.failure
+        try hold("PA7", failure == nil, "\(trial.usual.name)-1 answers \(failure ?? "")")
+        trial.third.isKeptOff = false
+    }
+
+    /// PA6, which ``EarlyChanges`` checks; meanwhile the marks of the earlier trials end.
+    private func stutterForTenMinutes() throws {
+        let trial: Trial = try beginTrial(allowing: .withdrawals)
+        trial.beginWriter()
+        let patterns: [(pauseMs: Int, periodMs: Int, times: Int, restMs: Int)] = [
+            (300, 1_000, 10, 0), (300, 1_000, 5, 12_000), (1_300, 14_000, 1, 0),
+        ]
+        let (pauseMs, periodMs, times, restMs) = random.pick(patterns)
+        let end: Int64 = world.stage.now + 600_000_000
+        while world.stage.now < end {
+            try stutter(trial.victim, pauseMs: pauseMs, periodMs: periodMs, times: times)
+            try world.pass(restMs)
+        }
+        let marked: [ClusterWorld.Partition] = world.partitions.filter(\.state.hasLeaderAcks)
+        try hold("PA9", marked.isEmpty, "the marks of \(marked.map(\.name)) do not end")
+        try self.end(trial)
+    }
+
+    // MARK: The upgrade
+
+    private func replaceLastRelease() throws {
+        world.earlyChanges = nil
+        for node in world.nodes where node.hasLastRelease {
+            node.hasLastRelease = false
+            world.terminate(node)
+            try world.wait("\(node.name) does not stop") { node.life == nil }
+            try recover()
+        }
+    }
+
+    /// Has the controller raise the level, of which the other nodes may not hear before the fault.
+    private func raiseLevel() throws {
+        world.note("the level is raised")
+        try world.atController { controller, now in
+            let update: FeatureUpdate = .init(SupportedFeature.clusterVersion, to: 5, .upgrade)
+            _ = try? controller.updateFeatures([update], now: now)
+        }
+        try world.pass(random.pick([0, 0, 3, 50]))
+        // The raise is lost with a controller that falls silent at once.
+        if world.newestImage?.clusterVersion == 5 { withdrawsFrom = world.stage.now + 30_000_000 }
+    }
+}
