@@ -265,14 +265,15 @@ package final class RowPage {
         of chosen: [LeveledField], where filter: ColumnFilter, without skipped: [BadRow], limit: Int
     ) throws -> [UInt8] {
         let isChosen: [Bool] = try choose(where: filter, without: skipped)
-        var writer: JSONRowWriter = JSONRowWriter(chosen, of: table)
-        for isWanted in isChosen where writer.rowCount < limit {
-            writer.next(in: rows, isWanted: isWanted)
-            if writer.rowCount.isMultiple(of: 64) {
-                try reserve(rows.byteCount + 3 * writer.byteCount)
-            }
+        let end: Int? = isChosen.indices.lazy.filter { isChosen[$0] }.dropFirst(
+            min(limit, isChosen.count)
+        ).first
+        var writer: JSONRowWriter = JSONRowWriter(
+            of: table, where: Array(isChosen.prefix(end ?? isChosen.count)))
+        for column in chosen {
+            try writer.add(column, of: rows) { try reserve(rows.byteCount + $0) }
         }
-        return writer.bytes
+        return writer.joined()
     }
 
     private func choose(where filter: ColumnFilter, without skipped: [BadRow]) throws -> [Bool] {

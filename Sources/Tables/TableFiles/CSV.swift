@@ -1,4 +1,5 @@
 import Encoding
+package import SchemaCore
 import Syscalls
 
 /// Rows of comma-separated values (RFC 4180), which end with LF, CRLF or CR.
@@ -23,81 +24,120 @@ package struct CSV {
     /// Many writers of tabs know no quoting, and a real cell hardly has as many tabs as a row, so other rows prove nothing there.
     var doubtfulLines: ClosedRange<Int>? { needsQuotes && delimiter != 0x09 ? nil : joinedLines }
 
-    /// Returns the next row.
+    /// Reads the next row; false at the end.
     ///
     /// A cell is null if it is empty, and loses the blanks around it, unless it is quoted.
-    mutating func next() throws -> FileRow? {
+    mutating func read(into row: inout FileRow) throws -> Bool {
         while true {
-            if text.position == text.bytes.count, text.isAtEnd { return nil }
-            if let row = try takeRow() { return row }
+            if text.position == text.bytes.count, text.isAtEnd { return false }
+            if try take(into: &row) { return true }
             try text.fill()
         }
     }
 
-    /// Nil if the text does not have the whole row yet.
-    private mutating func takeRow() throws(Failure) -> FileRow? {
-        let bytes: [UInt8] = text.bytes
-        var (index, line): (Int, Int) = (text.position, text.line)
-        var row: FileRow = FileRow(values: [], line: line)
-        var hasEscapes: Bool = false
-        row.values.reserveCapacity(16)
-        func skipBlanks() { while index < bytes.count, bytes[index] == 0x20 { index += 1 } }
-        func isEnd(_ byte: UInt8) -> Bool { byte == delimiter || byte == 0x0a || byte == 0x0d }
+    /// Returns the next row.
+    mutating func next() throws -> FileRow? {
+        var row: FileRow = FileRow()
+        return try read(into: &row) ? row : nil
+    }
+
+    /// False if the text does not have the whole row yet.
+    private mutating func take(into row: inout FileRow) throws(Failure) -> Bool {
+        let all: [UInt8] = text.bytes
+        let bytes: RawSpan = unsafe all.span.bytes.extracting(droppingFirst: text.position)
+        var (index, line): (Int, Int) = (0, text.line)
+        var (hasDelimiters, hasPairs): (Bool, Bool) = (false, false)
+        row.cells.removeAll(keepingCapacity: true)
+        (row.line, row.isTrimmed) = (line, false)
         while true {
             let front: Int = index
-            skipBlanks()
-            let isQuoted: Bool = hasQuotes && index < bytes.count && bytes[index] == Self.quote
-            var content: ArraySlice<UInt8>
-            if isQuoted {
-                guard let quoted = Self.quoted(in: bytes, at: &index) else {
-                    guard text.isAtEnd else { return nil }
+            while bytes.has(" ", at: index) { index &+= 1 }
+            if hasQuotes, bytes.has("\"", at: index) {
+                let start: Int = index + 1
+                index = bytes.index(of: "\"", from: start)
+                while bytes.has("\"", at: index + 1) {
+                    hasPairs = true
+                    index = bytes.index(of: "\"", from: index + 2)
+                }
+                guard index < bytes.byteCount else {
+                    guard text.isAtEnd else { return false }
                     throw Failure(
-                        "line \(line), column \(row.values.count + 1): the quotation mark is not closed",
+                        "line \(line), column \(row.cells.count + 1): the quotation mark is not closed",
                         advice: Self.unclosedAdvice)
                 }
-                content = quoted
-                let feeds: Int = content.count { $0 == 0x0a }
-                if feeds == 0, !needsQuotes, content.contains(delimiter) { hasEscapes = true }
-                if !needsQuotes, content.contains(Self.quote) { hasEscapes = true }
-                line += feeds
-                skipBlanks()
+                row.cells.append(start..<index)
+                if endOfCell(in: bytes, from: start) < index {
+                    let content: RawSpan = bytes.extracting(start..<index)
+                    let before: Int = line
+                    for place in 0..<content.byteCount where content.has("\n", at: place) {
+                        line += 1
+                    }
+                    if line == before, content.contains(Unicode.Scalar(delimiter)) {
+                        hasDelimiters = true
+                    }
+                }
+                repeat { index += 1 } while bytes.has(" ", at: index)
             } else {
-                let start: Int = index
-                while index < bytes.count, !isEnd(bytes[index]) { index += 1 }
-                content = bytes[(keepsBlanks ? front : start)..<index]
-                while !keepsBlanks, content.last == 0x20 { content.removeLast() }
-                if content.count < index - front { row.isTrimmed = true }
+                let start: Int = keepsBlanks ? front : index
+                index = endOfCell(in: bytes, from: index)
+                var end: Int = index
+                while !keepsBlanks, end > start, bytes.has(" ", at: end &- 1) { end &-= 1 }
+                if end &- start < index &- front { row.isTrimmed = true }
+                row.cells.append(start < end ? start..<end : nil)
             }
             // A CR may be half of a CRLF.
-            guard index + 1 < bytes.count || text.isAtEnd else { return nil }
-            guard index == bytes.count || isEnd(bytes[index]) else {
-                throw Failure(
-                    "line \(line), column \(row.values.count + 1): the cell goes on behind its closing quotation mark",
-                    advice:
-                        "Inside a quoted cell, write a quotation mark twice. If the marks are ordinary characters, use --no-quotes."
-                )
-            }
-            // Decoding is much faster than validating, and leaves valid text as it is.
-            let cell: String = String(decoding: content, as: UTF8.self)
-            guard cell.utf8Span.isKnownASCII || cell.utf8.elementsEqual(content) else {
-                throw FileText.notUTF8(at: line)
-            }
-            row.values.append(isQuoted || !content.isEmpty ? .string(cell) : .null)
-            guard index < bytes.count, bytes[index] == delimiter else { break }
-            index += 1
+            guard index &+ 1 < bytes.byteCount || text.isAtEnd else { return false }
+            guard index < bytes.byteCount, bytes[at: index] == delimiter else { break }
+            index &+= 1
         }
-        if hasEscapes { needsQuotes = true }
-        if line > row.line { weigh(bytes[text.position..<index], of: row, upTo: line) }
-        text.position = min(
-            index + (bytes[index...].starts(with: [0x0d, 0x0a]) ? 2 : 1), bytes.count)
+        guard index == bytes.byteCount || bytes.has("\n", at: index) || bytes.has("\r", at: index)
+        else {
+            throw Failure(
+                "line \(line), column \(row.cells.count): the cell goes on behind its closing quotation mark",
+                advice:
+                    "Inside a quoted cell, write a quotation mark twice. If the marks are ordinary characters, use --no-quotes."
+            )
+        }
+        let own: RawSpan = bytes.extracting(first: index)
+        row.text.removeAll(keepingCapacity: true)
+        unsafe own.withUnsafeBytes { unsafe row.text.append(contentsOf: $0) }
+        guard own.isUTF8 else {
+            let goodLines: Int = row.text.split(separator: 0x0a, omittingEmptySubsequences: false)
+                .prefix { String(validating: $0, as: UTF8.self) != nil }.count
+            throw FileText.notUTF8(at: row.line + goodLines)
+        }
+        if hasDelimiters || hasPairs { needsQuotes = true }
+        if line > row.line { weigh(row, upTo: line) }
+        if hasPairs { Self.joinPairs(in: &row) }
+        let isCRLF: Bool = bytes.has("\r", at: index) && bytes.has("\n", at: index + 1)
+        text.position += min(index + (isCRLF ? 2 : 1), bytes.byteCount)
         text.line = line + 1
-        return row
+        return true
+    }
+
+    /// Returns the index of the next delimiter, LF or CR, or else the end.
+    ///
+    /// It tests eight bytes at a time.
+    @inline(always) private func endOfCell(in bytes: RawSpan, from start: Int) -> Int {
+        let ones: UInt64 = 0x0101_0101_0101_0101
+        var index: Int = start
+        while index < bytes.byteCount {
+            let word: UInt64 = bytes.word(at: index)
+            @inline(always) func marks(of byte: UInt8) -> UInt64 {
+                let rest: UInt64 = word ^ (ones &* UInt64(byte))
+                return (rest &- ones) & ~rest & (ones &* 0x80)
+            }
+            let found: UInt64 = marks(of: delimiter) | marks(of: 0x0a) | marks(of: 0x0d)
+            if found != 0 { return index &+ found.trailingZeroBitCount / 8 }
+            index &+= 8
+        }
+        return bytes.byteCount
     }
 
     /// Notes whether a row of several lines would also be several rows.
-    private mutating func weigh(_ bytes: ArraySlice<UInt8>, of row: FileRow, upTo line: Int) {
-        let fullCount: Int = bytes.split(separator: 0x0a).count { [delimiter] in
-            $0.count { $0 == delimiter } == row.values.count - 1
+    private mutating func weigh(_ row: FileRow, upTo line: Int) {
+        let fullCount: Int = row.text.split(separator: 0x0a).count { [delimiter] in
+            $0.count { $0 == delimiter } == row.cells.count - 1
         }
         if fullCount < 2 {
             needsQuotes = true
@@ -106,16 +146,20 @@ package struct CSV {
         }
     }
 
-    /// Takes a cell in quotation marks, inside which two of them stand for one; nil if it is not closed.
-    private static func quoted(in bytes: [UInt8], at index: inout Int) -> ArraySlice<UInt8>? {
-        var content: ArraySlice<UInt8> = []
-        while let end = bytes[(index + 1)...].firstIndex(of: quote) {
-            let isDoubled: Bool = end + 1 < bytes.count && bytes[end + 1] == quote
-            content += bytes[(index + 1)..<(isDoubled ? end + 1 : end)]
-            index = end + 1
-            if !isDoubled { return content }
+    /// Inside a quoted cell, two quotation marks stand for one.
+    private static func joinPairs(in row: inout FileRow) {
+        for position in row.cells.indices {
+            guard let cell = row.cells[position], cell.lowerBound > 0,
+                row.text[cell.lowerBound - 1] == quote
+            else { continue }
+            var (index, end): (Int, Int) = (cell.lowerBound, cell.lowerBound)
+            while index < cell.upperBound {
+                row.text[end] = row.text[index]
+                index += row.text[end] == quote ? 2 : 1
+                end += 1
+            }
+            row.cells[position] = cell.lowerBound..<end
         }
-        return nil
     }
 
     /// The cells of one line; a line that is malformed is one cell.
@@ -124,34 +168,55 @@ package struct CSV {
         var csv: CSV? = (try? FileText { rest.take() }).map {
             CSV(text: $0, delimiter: separator.asciiValue ?? 0)
         }
-        return (try? csv?.next())?.values.map { $0.string ?? "" } ?? [line]
+        return (try? csv?.next())?.strings.map { $0 ?? "" } ?? [line]
     }
 
-    /// The cells as a line; nil is an empty cell, and a text is quoted if it would be read otherwise without that.
-    package static func line(_ cells: [String?]) -> String {
-        cells.map { cell in
-            guard let cell else { return "" }
-            guard
-                cell.isEmpty || cell.utf8.first == 0x20 || cell.utf8.last == 0x20
-                    || cell.utf8.contains(where: "\",;\t|\n\r".utf8.contains)
-            else { return cell }
-            let doubled: [UInt8] = cell.utf8.flatMap { $0 == quote ? [quote, quote] : [$0] }
-            return "\"\(String(decoding: doubled, as: UTF8.self))\""
-        }.joined(separator: ",")
+    /// The cells as a line.
+    package static func line(_ cells: [String]) -> String {
+        var line: JSONWriter = JSONWriter()
+        for (index, cell) in cells.enumerated() {
+            if index > 0 { line.write(",") }
+            cell.withBytes { write(cell: $0, to: &line) }
+        }
+        return line.text
     }
 
-    /// Puts an apostrophe before a text that a spreadsheet would run as a formula.
-    package static func harmless(_ text: String) -> String {
-        isLikeFormula(text) ? "'" + text : text
+    /// Appends a cell, in quotation marks if it would be read otherwise without them.
+    ///
+    /// With `isGuarded`, an apostrophe comes before its text.
+    package static func write(cell: RawSpan, isGuarded: Bool = false, to line: inout JSONWriter) {
+        // One bit for each of the tab, LF, CR, the quotation mark, the comma and the semicolon.
+        let special: UInt64 = 1 << 0x09 | 1 << 0x0a | 1 << 0x0d | 1 << 0x22 | 1 << 0x2c | 1 << 0x3b
+        var isQuoted: Bool =
+            cell.byteCount == 0 || cell.has(" ", at: 0) || cell.has(" ", at: cell.byteCount - 1)
+        for index in 0..<cell.byteCount
+        where special >> UInt64(cell[at: index]) & 1 != 0 || cell.has("|", at: index) {
+            isQuoted = true
+        }
+        if isQuoted { line.write("\"") }
+        if isGuarded { line.write("'") }
+        var start: Int = 0
+        while isQuoted, case let end = cell.index(of: "\"", from: start), end < cell.byteCount {
+            line.write(verbatim: cell.extracting(start...end))
+            line.write("\"")
+            start = end + 1
+        }
+        line.write(verbatim: cell.extracting(droppingFirst: start))
+        if isQuoted { line.write("\"") }
     }
 
-    /// Undoes ``harmless(_:)``.
-    static func original(of text: String) -> String {
-        text.utf8.first == UInt8(ascii: "'") && isLikeFormula(text)
-            ? String(text.unicodeScalars.dropFirst()) : text
+    /// Whether a spreadsheet would run a text as a formula, or would once it has lost the apostrophes in front.
+    package static func isLikeFormula(_ text: RawSpan) -> Bool {
+        var index: Int = 0
+        while text.has("'", at: index) { index += 1 }
+        switch Unicode.Scalar(text[at: index]) {
+        case "=", "+", "-", "@", "\t", "\r": return true
+        default: return false
+        }
     }
 
-    private static func isLikeFormula(_ text: String) -> Bool {
-        text.utf8.first { $0 != UInt8(ascii: "'") }.map("=+-@\t\r".utf8.contains) ?? false
+    /// Returns a cell without the apostrophe that guards it.
+    @_lifetime(copy text) @inline(always) static func original(of text: RawSpan) -> RawSpan {
+        text.extracting(droppingFirst: text.has("'", at: 0) && isLikeFormula(text) ? 1 : 0)
     }
 }

@@ -7,8 +7,8 @@ import Syscalls
 /// below the header show that it is one. In any other doubt the user says where the header is.
 struct CSVHeader {
     let names: [String]
-    /// The cells of its line; empty if the user has given the names.
-    var cells: [JSON] = []
+    /// Its line; without cells if the user has given the names.
+    var row: FileRow = FileRow()
     /// What was passed over above it.
     var note: String?
 
@@ -17,6 +17,17 @@ struct CSVHeader {
     private static let sampleCount: Int = 50
     /// More lines with one text each are rather the rows of a column.
     private static let maxTitleLines: Int = 5
+
+    /// Whether a row has the same cells.
+    func isRepeated(by other: FileRow) -> Bool {
+        guard row.cells.count >= 2 else { return false }
+        for index in 0..<min(row.cells.count, other.cells.count) {
+            guard row.cells[index]?.count == other.cells[index]?.count else { return false }
+            guard let own = row.cells[index], let cell = other.cells[index] else { continue }
+            guard row.text[own] == other.text[cell] else { return false }
+        }
+        return true
+    }
 
     /// Returns the header, and the reader of the rows below it.
     static func read(_ text: FileText, _ options: FileOptions) throws -> (CSVHeader, CSV) {
@@ -49,7 +60,7 @@ struct CSVHeader {
         }
         // A header without the delimiter is that of a single column, unless it may be a title.
         let isSingle: Bool =
-            delimiter == nil && best.rows.first?.values.count == 1
+            delimiter == nil && best.rows.first?.cells.count == 1
             && (options.skipLines != nil
                 || options.decimal == .comma && best.delimiter == UInt8(ascii: ","))
         var csv: CSV = CSV(
@@ -70,31 +81,32 @@ struct CSVHeader {
         for _ in title { _ = try nextWithText(in: &csv) }
         guard let row = try nextWithText(in: &csv) else { throw Failure("the file has no header") }
         let names: [String] = try names(
-            in: row.values.prefix(max(width, filledWidth(of: row))), at: row.line)
+            in: row.strings.prefix(max(width, filledWidth(of: row))), at: row.line)
         let note: String? = title.last.map {
             "the text up to line \($0.line) was taken for \(title.allSatisfy(isComment) ? "a comment" : "a title"); --skip-lines overrides that"
         }
-        return (CSVHeader(names: names, cells: row.values, note: note), csv)
+        return (CSVHeader(names: names, row: row, note: note), csv)
     }
 
     /// Returns the rows above the header; it throws unless they are surely no part of the table.
     private static func title(in rows: [FileRow], ofWidth width: Int) throws(Failure) -> [FileRow] {
         let title: [FileRow] = rows.prefix { row in
-            row.values[0].hasText && row.values.count(where: \.hasText) <= width / 2
-                || isComment(row) && row.values.count != width && filledWidth(of: row) != width
+            row.hasText(at: 0) && row.cells.indices.count(where: row.hasText) <= width / 2
+                || isComment(row) && row.cells.count != width && filledWidth(of: row) != width
         }
         guard !title.isEmpty, title.count < rows.count else { return [] }
         let (header, below): (FileRow, ArraySlice<FileRow>) = (
             rows[title.count], rows.dropFirst(title.count + 1)
         )
         let texts: [FileRow] = title.filter { !isComment($0) }
-        let hasValues: Bool = header.values.indices.contains { index in
-            let cells: [String] = below.compactMap { $0.values.dropFirst(index).first?.string }
-                .filter { !FileColumn.isNull($0) }
+        let lower: [[String?]] = below.map(\.strings)
+        let hasValues: Bool = header.cells.indices.contains { index in
+            let cells: [String] = lower.compactMap { $0.dropFirst(index).first ?? nil }
+                .filter { !$0.withBytes { $0.spellsNull } }
             return 2 * cells.count(where: isLikeValue) > cells.count
         }
         guard hasValues, texts.count <= maxTitleLines,
-            texts.allSatisfy({ filledWidth(of: $0) == 1 && !isLikeValue($0.values[0].string ?? "") }
+            texts.allSatisfy({ filledWidth(of: $0) == 1 && !isLikeValue($0.strings[0] ?? "") }
             )
         else {
             throw Failure(
@@ -107,20 +119,22 @@ struct CSVHeader {
     }
 
     private static func isComment(_ row: FileRow) -> Bool {
-        FileText.isComment((row.values[0].string ?? "").utf8)
+        FileText.isComment((row.strings[0] ?? "").utf8)
     }
 
     private static func isLikeValue(_ text: String) -> Bool {
-        FileOptions.DecimalMark.allCases.contains { NumberText(text, $0) != nil }
-            || FileOptions.DateOrder.allCases.contains { DateText(text, order: $0) != nil }
+        !NumberText.marks(of: text).isEmpty
+            || FileOptions.DateOrder.allCases.contains { order in
+                text.withBytes { DateText($0, order: order) != nil }
+            }
     }
 
     private static func filledWidth(of row: FileRow) -> Int {
-        row.values.lastIndex(where: \.hasText).map { $0 + 1 } ?? 0
+        row.cells.indices.last(where: row.hasText).map { $0 + 1 } ?? 0
     }
 
     private static func nextWithText(in csv: inout CSV) throws -> FileRow? {
-        while let row = try csv.next() { if row.values.contains(where: \.hasText) { return row } }
+        while let row = try csv.next() { if filledWidth(of: row) > 0 { return row } }
         return nil
     }
 
@@ -135,14 +149,15 @@ struct CSVHeader {
     /// The right delimiter gives the most rows of one width.
     private static func score(_ rows: [FileRow]) -> (count: Int, width: Int) {
         let counts: [Int: Int] = Dictionary(
-            rows.filter { $0.values.count > 1 }.map { ($0.values.count, 1) }, uniquingKeysWith: +)
+            rows.filter { $0.cells.count > 1 }.map { ($0.cells.count, 1) }, uniquingKeysWith: +)
         return counts.map { ($1, $0) }.max(by: <) ?? (0, 0)
     }
 
-    private static func names(in cells: ArraySlice<JSON>, at line: Int) throws(Failure) -> [String]
+    private static func names(in cells: ArraySlice<String?>, at line: Int) throws(Failure)
+        -> [String]
     {
         try cells.enumerated().map { index, cell throws(Failure) in
-            guard let name = cell.string, !name.isEmpty else { return "column_\(index + 1)" }
+            guard let name = cell, !name.isEmpty else { return "column_\(index + 1)" }
             // A year can name a column.
             let isYear: Bool = Int(name).map((1900...2100).contains) ?? false
             guard isYear || !isLikeValue(name) else {
@@ -152,7 +167,7 @@ struct CSVHeader {
                         "Name the columns with --header\(line > 1 ? ", and add --skip-lines \(line - 1)" : ""). If this line is no row, add --skip-lines \(line)\(line > 1 ? " instead" : ""). If it was cut wrongly, use --delimiter."
                 )
             }
-            return CSV.original(of: name)
+            return name.withBytes { CSV.original(of: $0).string }
         }
     }
 }

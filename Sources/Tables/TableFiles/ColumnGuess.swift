@@ -28,19 +28,26 @@ struct ColumnGuess {
     /// An object with more names than this, in all rows together, has data in its names, and stays JSON text.
     private static let maxMembers: Int = 200
 
+    /// Makes the guess for one cell of CSV by itself.
+    static func of(cell: String?, _ order: FileOptions.DateOrder?) -> ColumnGuess {
+        var guess: ColumnGuess = ColumnGuess()
+        cell?.withBytes { guess.add(cell: $0, at: 0, order) }
+        return guess
+    }
+
     /// Takes a cell of CSV.
-    mutating func add(cell: JSON, at line: Int, _ options: FileOptions) {
-        guard let text = cell.string, !FileColumn.isNull(text) else { return }
-        guard !FileColumn.isNaN(text) else { return numbers.hasNaN = true }
+    mutating func add(cell text: RawSpan, at line: Int, _ order: FileOptions.DateOrder?) {
+        guard !text.spellsNull else { return }
+        guard !text.spellsNaN else { return numbers.hasNaN = true }
         valueCount += 1
         guard !kinds.contains(.text), !strays.addRepeated(text) else { return }
         if numbers.add(text, at: line) {
             kinds.insert(.number)
-        } else if FileColumn.boolean(text) != nil {
+        } else if text.spelledBoolean != nil {
             kinds.insert(.boolean)
-        } else if dates.add(text, options.dates) {
+        } else if dates.add(text, order) {
             kinds.insert(.date)
-        } else if !strays.add(Cell(text: text, line: line)) {
+        } else if !strays.add(Cell(text: text.string, line: line)) {
             kinds.insert(.text)
         }
     }
@@ -54,11 +61,13 @@ struct ColumnGuess {
         case .null: break
         case .bool: kinds.insert(.boolean)
         // JSON has no number for these, so `strom table read` prints them as strings.
-        case .string(let text) where FileColumn.notFinite(text) == text:
+        case .string(let text) where text.withBytes({ $0.spelledNotFinite }) == text:
             numbers.addNotFinite()
             kinds.insert(.number)
-        case .string(let text): kinds.insert(dates.add(text, options.dates) ? .date : .text)
-        case .int, .double, .decimal: kinds.insert(numbers.add(value.text, at: 0) ? .number : .text)
+        case .string(let text):
+            kinds.insert(text.withBytes { dates.add($0, options.dates) } ? .date : .text)
+        case .int, .double, .decimal:
+            kinds.insert(value.text.withBytes { numbers.add($0, at: 0) } ? .number : .text)
         case .array(let items):
             kinds.insert(.list)
             for item in items { add(item, as: "", options) }

@@ -10,7 +10,7 @@ struct DateGuess {
     private var times: (hasTime: Bool, hasZone: Bool, hasNanoseconds: Bool) = (false, false, false)
 
     /// Takes a text, and returns whether it is a date; `given` is the order that the user has named.
-    mutating func add(_ text: String, _ given: FileOptions.DateOrder?) -> Bool {
+    mutating func add(_ text: RawSpan, _ given: FileOptions.DateOrder?) -> Bool {
         var date: DateText?
         var fitting: [FileOptions.DateOrder] = []
         for order in orders where order == given ?? order {

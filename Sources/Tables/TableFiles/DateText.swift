@@ -1,4 +1,5 @@
 import Avro
+import Encoding
 import Fields
 import SchemaCore
 
@@ -13,8 +14,8 @@ struct DateText {
         case ordered
     }
 
-    /// Nanoseconds since 1970; a time without a zone counts as one in UTC.
-    let instant: Int128
+    /// The microseconds since 1970, and the nanoseconds beyond them; a time without a zone counts as one in UTC.
+    private let instant: (micros: Int, nanos: Int)
     let hasTime: Bool
     let hasZone: Bool
     private(set) var layout: Layout = .evident
@@ -23,21 +24,33 @@ struct DateText {
         "january february march april may june july august september october november december"
         .utf8.split(separator: 0x20).map(Array.init)
 
-    init?(_ text: String, order: FileOptions.DateOrder?) {
-        guard 8...64 ~= text.utf8.count else { return nil }
-        var bytes: [UInt8] = Array(text.utf8)
-        if bytes[4] != UInt8(ascii: "-") || bytes[7] != UInt8(ascii: "-")
-            || bytes[0...3].contains(UInt8(ascii: "-"))
-        {
-            guard let (date, rest) = Self.date(in: bytes[...], order, &layout) else { return nil }
-            bytes = date + Self.time(in: rest)
+    init?(_ text: RawSpan, order: FileOptions.DateOrder?) {
+        guard 8...64 ~= text.byteCount else { return nil }
+        guard text.index(of: "-") != 4 || !text.has("-", at: 7) else {
+            self.init(iso: text)
+            return
         }
-        guard let instant = unsafe TimeText.instant(bytes.span.bytes) else { return nil }
-        self.instant = instant
-        hasTime = bytes.count > 15 && bytes[13] == UInt8(ascii: ":")
+        var layout: Layout = .evident
+        let given: [UInt8] = unsafe text.withUnsafeBytes { unsafe Array($0) }
+        guard let (date, rest) = Self.date(in: given[...], order, &layout) else { return nil }
+        let bytes: [UInt8] = date + Self.time(in: rest)
+        self.init(iso: unsafe bytes.span.bytes)
+        self.layout = layout
+    }
+
+    private init?(iso text: RawSpan) {
+        guard let nanos = TimeText.instant(text) else { return nil }
+        // Dividing 128 bits is slow, and only years far from ours need them.
+        if let small = Int(exactly: nanos) {
+            instant = (small / 1000, small % 1000)
+        } else {
+            instant = (Int(nanos / 1000), Int(nanos % 1000))
+        }
+        hasTime = text.byteCount > 15 && text.has(":", at: 13)
         // Only digits, the colon behind them in ASCII, and a decimal mark belong to the time.
-        hasZone =
-            hasTime && bytes[16...].contains { !(0x30...0x3a ~= $0 || $0 == 0x2c || $0 == 0x2e) }
+        var end: Int = 16
+        while text[at: end] &- 0x30 <= 10 || text[at: end] | 2 == 0x2e { end += 1 }
+        hasZone = hasTime && end < text.byteCount
     }
 
     /// Brings the date at the front of a text into the order and the widths of ISO 8601; nil if its order is not known.
@@ -98,28 +111,31 @@ struct DateText {
     }
 
     /// Whether it has digits that a time in microseconds would lose.
-    var hasNanoseconds: Bool { !instant.isMultiple(of: 1000) }
+    var hasNanoseconds: Bool { instant.nanos != 0 }
 
-    /// Its date; nil unless it is midnight.
-    var date: String? {
-        let (days, rest) = instant.quotientAndRemainder(dividingBy: 86_400_000_000_000)
-        return rest == 0 ? Self.text(of: Int64(days), as: .date) : nil
+    /// Appends its date; false unless it is midnight.
+    func writeDate(to json: inout JSONWriter) -> Bool {
+        let (days, rest): (Int, Int) = instant.micros.quotientAndRemainder(
+            dividingBy: 86_400_000_000)
+        guard rest == 0, !hasNanoseconds else { return false }
+        TimeFormat.date.write(Int64(days), to: &json)
+        return json.last == UInt8(ascii: "\"")
     }
 
-    /// Its text by ISO 8601, without zeros that a field of a coarser unit would refuse; nil if it is out of range.
-    func time(withZone: Bool) -> String? {
-        guard let number = Int64(exactly: hasNanoseconds ? instant : instant / 1000) else {
-            return nil
+    /// Appends its text by ISO 8601, without zeros that a field of a coarser unit would refuse; false if it is out of range.
+    func writeTime(withZone: Bool, to json: inout JSONWriter) -> Bool {
+        if hasNanoseconds {
+            guard let nanos = Int64(exactly: Int128(instant.micros) * 1000 + Int128(instant.nanos))
+            else { return false }
+            TimeFormat.localNanos.write(nanos, to: &json)
+        } else {
+            TimeFormat.localMicros.write(Int64(instant.micros), to: &json)
         }
-        var text: String = Self.text(of: number, as: hasNanoseconds ? .localNanos : .localMicros)
-        while text.utf8.last == 0x30 { text.removeLast() }
-        if text.utf8.last == UInt8(ascii: ".") { text.removeLast() }
-        return withZone ? text + "Z" : text
-    }
-
-    private static func text(of number: Int64, as format: TimeFormat) -> String {
-        var writer: JSONWriter = JSONWriter()
-        format.write(number, to: &writer)
-        return String(decoding: writer.text.utf8.dropFirst().dropLast(), as: UTF8.self)
+        guard json.last == UInt8(ascii: "\"") else { return false }
+        repeat { json.truncate(to: json.count - 1) } while json.last == 0x30
+        if json.last == UInt8(ascii: ".") { json.truncate(to: json.count - 1) }
+        if withZone { json.write("Z") }
+        json.write("\"")
+        return true
     }
 }

@@ -1,5 +1,6 @@
 import Encoding
 import Fields
+package import Spooling
 import Syscalls
 import TableWriting
 
@@ -36,10 +37,10 @@ package struct FileLoad {
 
     /// Checks a file; `table` is nil if the topic does not exist.
     ///
-    /// `progress` gets the number of rows so far.
+    /// `progress` gets the number of rows so far. `spool` takes the hashes of a large file's keys.
     package init(
         _ open: @escaping Opener, _ given: FileOptions, into table: TableColumnList?,
-        progress: (Int) throws -> Void
+        spool: Spool? = nil, progress: (Int) throws -> Void
     ) throws {
         self.open = open
         reading = given
@@ -66,7 +67,8 @@ package struct FileLoad {
         }
         try check(
             isNew ? chosen.keys.sorted() : Array(columns.indices),
-            refusesRepeats: !(given.lastRowWins || isNew && given.merges || table?.merges == true))
+            refusesRepeats: !(given.lastRowWins || isNew && given.merges || table?.merges == true),
+            spool)
     }
 
     /// A column that answers to a name of the file, and to that name in a table.

@@ -1,14 +1,36 @@
 import Encoding
 
-/// A row of a file, with a value for each of the names that the file has had so far.
+/// A row of a file.
+///
+/// A pass reads all its rows into the same one, so a row of CSV allocates nothing.
 struct FileRow {
-    var values: [JSON]
     /// The line on which it begins, from 1.
-    let line: Int
+    var line: Int = 0
+    /// A row of CSV, and the range of each cell in it; nil for null.
+    var text: [UInt8] = []
+    var cells: [Range<Int>?] = []
     /// Whether one of its cells has lost the blanks around it.
     var isTrimmed: Bool = false
+    /// A row of JSON has a value for each of the names that the file has had so far.
+    var values: [JSON] = []
     /// The positions of the members that an object in JSON sets to null; it lacks the other nulls.
     var givenNulls: [Int] = []
+
+    /// The cells of CSV as texts, for the few rows that are looked at closely.
+    var strings: [String?] { cells.map(string) }
+
+    /// Whether a cell of CSV is neither null nor empty.
+    func hasText(at index: Int) -> Bool { cells[index]?.isEmpty == false }
+
+    /// Returns a cell of CSV or a value of JSON.
+    func value(at index: Int) -> JSON {
+        guard cells.isEmpty else { return JSON(string(in: cells[index])) }
+        return index < values.count ? values[index] : .null
+    }
+
+    private func string(in cell: Range<Int>?) -> String? {
+        cell.map { String(decoding: text[$0], as: UTF8.self) }
+    }
 }
 
 /// One pass through the rows of a file in CSV or JSON; its content tells the format.
@@ -26,5 +48,11 @@ struct FileRows {
 
     var names: [String] { csv?.header.names ?? json?.names ?? [] }
 
-    mutating func next() throws -> FileRow? { try csv?.next() ?? json?.next() }
+    /// Reads the next row; false at the end.
+    mutating func read(into row: inout FileRow) throws -> Bool {
+        if let hasRow = try csv?.read(into: &row) { return hasRow }
+        guard let next = try json?.next() else { return false }
+        row = next
+        return true
+    }
 }

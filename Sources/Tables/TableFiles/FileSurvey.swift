@@ -30,16 +30,18 @@ struct FileSurvey {
         names = rows.names
         guesses = names.map { _ in ColumnGuess() }
         isCSV = rows.csv != nil
-        var (first, last, trimmedLine): (FileRow?, FileRow?, Int?) = (nil, nil, nil)
-        while let row = try rows.next() {
+        var (first, last, trimmedLine): (FileRow?, FileRow, Int?) = (nil, FileRow(), nil)
+        var row: FileRow = FileRow()
+        while try rows.read(into: &row) {
             if row.isTrimmed, trimmedLine == nil { trimmedLine = row.line }
             if !isCSV {
                 while guesses.count < row.values.count { guesses.append(ColumnGuess()) }
                 for (index, value) in row.values.enumerated() { guesses[index].add(value, options) }
             } else if rowCount == 0 {
                 first = row
-            } else if let inner = exchange(&last, with: row) {
-                add(inner)
+            } else {
+                swap(&row, &last)
+                if rowCount > 1 { add(row) }
             }
             rowCount += 1
             try progress(rowCount)
@@ -47,12 +49,12 @@ struct FileSurvey {
         names = rows.names
         guard !names.isEmpty else { throw Failure("the file has no columns") }
         fixed = names.map(fixedColumn)
-        lines = (first?.line, last?.line)
+        lines = (first?.line, isCSV && rowCount > 1 ? last.line : nil)
         if let first {
             if options.skipFirstRows == nil { try refuseUnits(in: first) }
             add(first)
         }
-        if let last {
+        if lines.last != nil {
             if options.skipLastRows == nil { try refuseTotals(in: last) }
             add(last)
         }
@@ -69,8 +71,11 @@ struct FileSurvey {
     }
 
     private mutating func add(_ row: FileRow) {
+        let bytes: [UInt8] = row.text
+        let text: RawSpan = unsafe bytes.span.bytes
         for index in guesses.indices {
-            guesses[index].add(cell: row.values[index], at: row.line, options)
+            guard let cell = row.cells[index] else { continue }
+            guesses[index].add(cell: text.extracting(cell), at: row.line, options.dates)
         }
     }
 
@@ -78,18 +83,14 @@ struct FileSurvey {
 
     /// Returns what each cell of a row is by itself.
     private func guesses(of row: FileRow) -> [ColumnGuess] {
-        row.values.map { cell in
-            var guess: ColumnGuess = ColumnGuess()
-            guess.add(cell: cell, at: row.line, options)
-            return guess
-        }
+        row.strings.map { ColumnGuess.of(cell: $0, options.dates) }
     }
 
     /// Whether a row has a word that would turn a column of numbers or dates into text.
     private func spoils(_ index: Int, _ row: FileRow, _ own: [ColumnGuess]) -> Bool {
         fixed[index] == nil && own[index].hasWords && !guesses[index].hasWords
             && (guesses[index].hasNumbers || guesses[index].hasDates)
-            && row.values[index].string?.utf8.first.map("+0123456789".utf8.contains) == false
+            && row.strings[index]?.utf8.first.map("+0123456789".utf8.contains) == false
     }
 
     private func refuseUnits(in row: FileRow) throws(Failure) {
@@ -98,16 +99,16 @@ struct FileSurvey {
             let index = own.indices.first(where: { spoils($0, row, own) })
         else { return }
         throw Failure(
-            "line \(row.line) looks like a row of units or a second header: its column \(names[index]) has \(row.values[index].text(escaping: .minimal).prefix(100))",
+            "line \(row.line) looks like a row of units or a second header: its column \(names[index]) has \(row.value(at: index).text(escaping: .minimal).prefix(100))",
             advice: "--skip-first-rows 1 passes over it, and --skip-first-rows 0 loads it.")
     }
 
     private func refuseTotals(in row: FileRow) throws(Failure) {
         let own: [ColumnGuess] = guesses(of: row)
-        let label: String = row.values.lazy.compactMap(\.string).first ?? ""
+        let label: String = row.strings.compactMap { $0 }.first ?? ""
         let hasSum: Bool =
-            rowCount > 2 && row.values[0].isNull && guesses[0].valueCount == rowCount - 1
-            && zip(guesses, row.values).contains { $0.numbers.isSum($1.string ?? "") }
+            rowCount > 2 && row.cells[0] == nil && guesses[0].valueCount == rowCount - 1
+            && zip(guesses, row.strings).contains { $0.numbers.isSum($1 ?? "") }
         guard
             hasSum || StrayCells.isTotal(label) && own.contains(where: \.hasNumbers)
                 || own.count > 1 && spoils(0, row, own)

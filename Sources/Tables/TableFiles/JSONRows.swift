@@ -96,7 +96,7 @@ struct JSONRows {
                     ":,[]} \r".contains($0)
                 }.contains("NaN") ? #"JSON has no NaN. Write null or "NaN"."# : nil)
         }
-        var row: FileRow = FileRow(values: names.map { _ in .null }, line: text.line)
+        var row: FileRow = FileRow(line: text.line, values: names.map { _ in .null })
         for (name, value) in object.members ?? [] {
             if value.isNull { row.givenNulls.append(positions[name] ?? names.count) }
             if let position = positions[name] {

@@ -1,3 +1,4 @@
+import Encoding
 import Fields
 
 /// What the numbers of a column have in common, with either decimal mark.
@@ -13,17 +14,19 @@ struct NumberGuess {
         var hasExponent: Bool = false
         var sum: Double = 0
 
-        mutating func add(_ number: NumberText) {
+        mutating func add(_ number: NumberText, _ text: RawSpan) {
             written = (max(written.whole, number.wholeDigits), max(written.scale, number.scale))
             needed = (
                 max(needed.whole, number.needed.whole), max(needed.scale, number.needed.scale)
             )
             fitsLong =
-                fitsLong && needed.scale == 0 && (number.needed.whole < 19 || number.long != nil)
+                fitsLong && needed.scale == 0
+                && (number.needed.whole < 19 || number.long(text) != nil)
             fitsInt =
                 fitsInt && fitsLong
-                && (number.needed.whole < 10 || number.long.flatMap(Int32.init(exactly:)) != nil)
-            fitsDouble = fitsDouble && number.fitsDouble
+                && (number.needed.whole < 10
+                    || number.long(text).flatMap(Int32.init(exactly:)) != nil)
+            fitsDouble = fitsDouble && number.fitsDouble(text)
             hasExponent = hasExponent || number.hasExponent
             sum += number.estimate
         }
@@ -46,23 +49,23 @@ struct NumberGuess {
     private static let longDigits: Int = 19
 
     /// Takes a text, and returns whether it is a number.
-    mutating func add(_ text: String, at line: Int) -> Bool {
+    mutating func add(_ text: RawSpan, at line: Int) -> Bool {
         let withPoint: NumberText? = NumberText(text, .point)
         let needsComma: Bool = withPoint.map { $0.hasMark && comma != nil } ?? true
         let withComma: NumberText? = needsComma ? NumberText(text, .comma) : withPoint
         guard let number = withPoint ?? withComma else {
-            guard FileColumn.notFinite(text) != nil else { return false }
+            guard text.spelledNotFinite != nil else { return false }
             addNotFinite()
             return true
         }
         if number.hasMark, point != nil, comma != nil,
             withPoint == nil || withComma == nil || example == nil
-                || example?.hasComma == false && text.utf8.contains(UInt8(ascii: ","))
+                || text.contains(",") && example?.hasComma == false
         {
-            example = Cell(text: text, line: line)
+            example = Cell(text: text.string, line: line)
         }
-        if let withPoint { point?.add(withPoint) } else { point = nil }
-        if let withComma { comma?.add(withComma) } else { comma = nil }
+        if let withPoint { point?.add(withPoint, text) } else { point = nil }
+        if let withComma { comma?.add(withComma, text) } else { comma = nil }
         isCertain = isCertain || number.isGrouped && number.scale > 0
         return true
     }
@@ -80,7 +83,9 @@ struct NumberGuess {
     /// Whether a text is the sum of its numbers, and not zero.
     func isSum(_ text: String) -> Bool {
         [(point, FileOptions.DecimalMark.point), (comma, .comma)].contains { digits, mark in
-            guard let sum = digits?.sum, let given = NumberText(text, mark)?.estimate else {
+            guard let sum = digits?.sum,
+                let given = text.withBytes({ NumberText($0, mark)?.estimate })
+            else {
                 return false
             }
             return abs(sum - given) < abs(sum) * 1e-9

@@ -1,6 +1,10 @@
-/// A number as a file writes it, such as `-1,234.50`, `1.234,50` or `1 234,50`.
+import Encoding
+import SchemaCore
+
+/// How a file writes a number, such as `-1,234.50`, `1.234,50` or `1 234,50`.
 ///
 /// A text with a leading zero or a plus sign is no number, because a postal code or a phone number would lose them.
+/// It does not keep its text, so what needs the digits takes that again.
 struct NumberText {
     /// The digits that are written before and behind the mark.
     private(set) var wholeDigits: Int = 0
@@ -13,37 +17,41 @@ struct NumberText {
     private(set) var hasMark: Bool = false
     /// About its value if it has no exponent, which is cheaper than the nearest double.
     private(set) var estimate: Double = 0
-    /// The number as JSON writes it.
-    let plain: String
+    /// Whether JSON writes it in the same way.
+    private var isPlain: Bool = true
+    private var isNegative: Bool = false
     private var exponent: Int = 0
 
-    init?(_ given: String, _ mark: FileOptions.DecimalMark) {
+    init?(_ text: RawSpan, _ mark: FileOptions.DecimalMark) {
         let (point, comma): (UInt8, UInt8) = (UInt8(ascii: "."), UInt8(ascii: ","))
         let (decimal, other): (UInt8, UInt8) = mark == .point ? (point, comma) : (comma, point)
-        let text: String = given.utf8Span.isKnownASCII ? given : Self.withPlainSigns(given)
-        let bytes: Span<UInt8> = text.utf8Span.span
         var position: Int = 0
-        var byte: UInt8? { position < bytes.count ? bytes[position] : nil }
+        var hasPlainSigns: Bool = true
         // The digits so far: their number, their value, and the places of the first and behind the last that is no zero.
         var (count, value, first, end): (Int, Double, Int, Int) = (0, 0, 0, 0)
-        func take(_ wanted: UInt8) -> Bool {
-            guard byte == wanted else { return false }
-            position += 1
+        @inline(always) func take(_ wanted: UInt8) -> Bool {
+            let (sign, length): (UInt8, Int) = Self.sign(in: text, at: position)
+            guard sign == wanted else { return false }
+            position &+= length
+            if length > 1 { hasPlainSigns = false }
             return true
         }
-        func digits() -> Int {
+        @inline(always) func digits() -> Int {
             let before: Int = count
-            while let digit = byte, digit &- 0x30 < 10, take(digit) {
-                if digit != 0x30 { (first, end) = (end == 0 ? count : first, count + 1) }
-                value = value * 10 + Double(digit - 0x30)
-                count += 1
+            while case let digit = text[at: position] &- 0x30, digit < 10 {
+                if end == 0 { first = count }
+                count &+= 1
+                end = digit == 0 ? end : count
+                value = value * 10 + Double(digit)
+                position &+= 1
             }
-            return count - before
+            return count &- before
         }
-        let isNegative: Bool = take(UInt8(ascii: "-"))
-        let beginsWithZero: Bool = byte == 0x30
+        isNegative = take(UInt8(ascii: "-"))
+        let beginsWithZero: Bool = text.has("0", at: position)
         wholeDigits = digits()
-        let grouping: UInt8 = byte == 0x20 || byte == UInt8(ascii: "'") ? byte ?? other : other
+        let next: UInt8 = Self.sign(in: text, at: position).ascii
+        let grouping: UInt8 = next == 0x20 || next == UInt8(ascii: "'") ? next : other
         while take(grouping) {
             guard isGrouped || 1...3 ~= wholeDigits, digits() == 3 else { return nil }
             wholeDigits += 3
@@ -53,7 +61,8 @@ struct NumberText {
             scale = digits()
             guard scale > 0 else { return nil }
         }
-        if take(UInt8(ascii: "e")) || take(UInt8(ascii: "E")) {
+        if text[at: position] | 0x20 == UInt8(ascii: "e") {
+            position += 1
             let mantissa: (Double, Int, Int) = (exchange(&value, with: 0), first, end)
             let sign: Int = take(UInt8(ascii: "-")) ? -1 : 1
             if sign > 0 { _ = take(UInt8(ascii: "+")) }
@@ -62,54 +71,73 @@ struct NumberText {
             hasExponent = true
             (value, first, end) = mantissa
         }
-        guard byte == nil, wholeDigits + scale > 0, !beginsWithZero || wholeDigits == 1 else {
-            return nil
-        }
+        guard position == text.byteCount, wholeDigits + scale > 0,
+            !beginsWithZero || wholeDigits == 1
+        else { return nil }
         if end > 0 {
             needed = (max(0, wholeDigits + exponent - first), max(0, end - wholeDigits - exponent))
         }
         hasMark = scale > 0 || isGrouped && grouping == other
-        estimate = (0..<scale).reduce(isNegative ? -value : value) { rest, _ in rest * 0.1 }
-        guard isGrouped || wholeDigits == 0 || scale > 0 && mark == .comma else {
-            plain = text
-            return
+        for _ in 0..<scale { value *= 0.1 }
+        estimate = isNegative ? -value : value
+        isPlain = hasPlainSigns && !isGrouped && wholeDigits > 0 && (scale == 0 || mark == .point)
+    }
+
+    /// Returns the decimal marks with which a text is a number.
+    static func marks(of text: String) -> [FileOptions.DecimalMark] {
+        FileOptions.DecimalMark.allCases.filter { mark in
+            text.withBytes { NumberText($0, mark) != nil }
         }
-        let rest: [UInt8] = text.utf8.dropFirst(isNegative ? 1 : 0).filter { $0 != grouping }.map {
-            $0 == decimal ? point : $0
+    }
+
+    /// Reads one character; spreadsheets write typographic spaces, apostrophes and minus signs in some languages.
+    @inline(always)
+    private static func sign(in text: RawSpan, at index: Int) -> (ascii: UInt8, length: Int) {
+        guard text[at: index] >= 0x80 else { return (text[at: index], 1) }
+        switch text.word(at: index) & 0xff_ffff {
+        case let word where word & 0xffff == 0xa0c2: return (0x20, 2)
+        case 0x89_80e2, 0xaf_80e2: return (0x20, 3)
+        case 0x99_80e2: return (UInt8(ascii: "'"), 3)
+        case 0x92_88e2: return (UInt8(ascii: "-"), 3)
+        default: return (0, 1)
         }
-        plain =
-            (isNegative ? "-" : "") + (wholeDigits == 0 ? "0" : "")
-            + String(decoding: rest, as: UTF8.self)
     }
 
-    /// Replaces the typographic spaces, apostrophe and minus sign that spreadsheets write in some languages.
-    private static func withPlainSigns(_ text: String) -> String {
-        let signs: [Unicode.Scalar: Unicode.Scalar] = [
-            "\u{a0}": " ", "\u{2009}": " ", "\u{202f}": " ", "\u{2019}": "'", "\u{2212}": "-",
-        ]
-        return String(String.UnicodeScalarView(text.unicodeScalars.map { signs[$0] ?? $0 }))
-    }
-
-    /// Whether a double gives back the same digits.
-    var fitsDouble: Bool {
-        wholeDigits + scale <= 15 || Double(plain).map { "\($0)" == plain || hasExponent } == true
-    }
-
-    /// Its value if that is a whole number of 64 bits.
-    var long: Int64? {
-        scale == 0 && !hasExponent ? Int64(plain) : needed.scale == 0 ? Int64(shortest) : nil
-    }
-
-    /// The one spelling of its value without an exponent and without surplus zeros.
-    var shortest: String {
-        let digits: [UInt8] = Array(
-            plain.utf8.lazy.filter { $0 &- 0x30 < 10 }.prefix(max(wholeDigits, 1) + scale))
-        let point: Int = max(wholeDigits, 1) + exponent
-        var text: [UInt8] = plain.hasPrefix("-") && needed != (0, 0) ? [UInt8(ascii: "-")] : []
-        for place in (point - max(needed.whole, 1))..<(point + needed.scale) {
-            if place == point { text.append(UInt8(ascii: ".")) }
-            text.append(digits.indices ~= place ? digits[place] : 0x30)
+    /// Appends the number as JSON writes it.
+    func write(_ text: RawSpan, to json: inout JSONWriter) {
+        guard !isPlain else { return json.write(verbatim: text) }
+        if isNegative { json.write("-") }
+        if wholeDigits == 0 { json.write("0") }
+        var count: Int = 0
+        for index in 0..<text.byteCount
+        where text[at: index] &- 0x30 < 10 && count < wholeDigits + scale {
+            if count == wholeDigits { json.write(".") }
+            json.write(Unicode.Scalar(text[at: index]))
+            count += 1
         }
-        return String(decoding: text, as: UTF8.self)
+        guard hasExponent else { return }
+        json.write("e")
+        json.write(integer: Int64(exponent))
+    }
+
+    /// Returns the number as JSON writes it.
+    func plain(_ text: RawSpan) -> String {
+        guard !isPlain else { return text.string }
+        var json: JSONWriter = JSONWriter()
+        write(text, to: &json)
+        return json.text
+    }
+
+    /// Returns whether a double gives back the same digits.
+    func fitsDouble(_ text: RawSpan) -> Bool {
+        guard wholeDigits + scale > 15 else { return true }
+        let plain: String = plain(text)
+        return Double(plain).map { hasExponent || "\($0)" == plain } == true
+    }
+
+    /// Returns its value if that is a whole number of 64 bits.
+    func long(_ text: RawSpan) -> Int64? {
+        if scale == 0, !hasExponent, wholeDigits <= 15 { return Int64(estimate) }
+        return (isPlain ? DecimalNumber(text) : DecimalNumber(plain(text)))?.integer
     }
 }

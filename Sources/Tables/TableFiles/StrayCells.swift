@@ -15,6 +15,7 @@ struct StrayCells {
     private var mishap: Cell?
     /// The one other text, and how often it has come.
     private var word: (cell: Cell, count: Int)?
+    private var wordBytes: [UInt8] = []
 
     /// A word is no regular value of its column if at most one of so many cells has it.
     private static let rarity: Int = 20
@@ -28,8 +29,8 @@ struct StrayCells {
     var hasWords: Bool { word != nil }
 
     /// Counts a text if it is the word that has come before, as every cell of some columns is.
-    mutating func addRepeated(_ text: String) -> Bool {
-        guard word?.cell.text == text else { return false }
+    mutating func addRepeated(_ text: RawSpan) -> Bool {
+        guard text.equals(wordBytes) else { return false }
         word?.count += 1
         return true
     }
@@ -45,6 +46,7 @@ struct StrayCells {
             return false
         }
         word = (cell, 1)
+        wordBytes = Array(cell.text.utf8)
         return true
     }
 
@@ -65,9 +67,7 @@ struct StrayCells {
     static func isNegative(_ text: String) -> Bool {
         let isBracketed: Bool = text.hasPrefix("(") && text.hasSuffix(")")
         return (isBracketed || text.hasSuffix("-"))
-            && FileOptions.DecimalMark.allCases.contains {
-                NumberText(String(text.dropFirst(isBracketed ? 1 : 0).dropLast()), $0) != nil
-            }
+            && !NumberText.marks(of: String(text.dropFirst(isBracketed ? 1 : 0).dropLast())).isEmpty
     }
 
     /// Whether it is a spreadsheet's error in any language, or a placeholder such as a dash.

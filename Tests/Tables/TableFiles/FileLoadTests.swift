@@ -21,7 +21,7 @@ struct FileLoadTests {
 
     private func rows(of load: FileLoad) throws -> [String] {
         var rows: [String] = []
-        try load.forEachRow { row, _ in rows.append(row.text) }
+        try load.forEachRow { row, _ in rows.append(row.string) }
         return rows
     }
 
@@ -128,7 +128,7 @@ struct FileLoadTests {
             : "[\n" + objects.joined(separator: ",\n\n") + "]"
         var (rows, lines): ([String], [Int]) = ([], [])
         try load(text, pieceSize: pieceSize).forEachRow { row, line in
-            rows.append(row.text)
+            rows.append(row.string)
             lines.append(line)
         }
         #expect(rows == objects)

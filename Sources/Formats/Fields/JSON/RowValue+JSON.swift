@@ -1,4 +1,4 @@
-import Avro
+package import Avro
 package import Encoding
 package import Parquet
 import SchemaCore
@@ -35,7 +35,8 @@ extension RowValue {
         }
     }
 
-    private static let timeFormats: [Column.Kind: TimeFormat] = [
+    /// The format in which each kind of time is printed.
+    package static let timeFormats: [Column.Kind: TimeFormat] = [
         .date: .date, .timestamp: .localMicros, .timestamptz: .timestampMicros,
         .timeMillis: .timeMillis,
         .timeMicros: .timeMicros, .timestampNanos: .timestampNanos, .localNanos: .localNanos,

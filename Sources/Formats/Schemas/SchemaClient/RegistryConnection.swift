@@ -79,12 +79,15 @@ package final class RegistryConnection: RegistryTransport {
     /// Sends one request to the server that answered last, and returns its reply whatever the status is.
     ///
     /// A broker serves its HTTP API beside its registry, so commands reach that in this way too.
-    package func send(_ method: String, _ path: String, body: [UInt8]?, room: Int? = nil)
+    package func send(
+        _ method: String, _ path: String, body: [UInt8]?, room: Int? = nil,
+        adding more: [(name: String, value: String)] = []
+    )
         throws(RegistryError) -> HttpReply
     {
         let address: RegistryAddress = addresses[current]
         var request = HttpRequest(
-            method: method, url: address.url + path, headers: headers,
+            method: method, url: address.url + path, headers: headers + more,
             room: room ?? Self.maxResponseBytes,
             ignoresProxy: true)
         if let authorization = address.authorization {

@@ -108,7 +108,8 @@ package import Encoding
         end += added
     }
 
-    mutating func write(verbatim text: String) {
+    /// Appends a text that is JSON already.
+    package mutating func write(verbatim text: String) {
         var text = text
         text.withUTF8 { write(verbatim: unsafe UnsafeRawBufferPointer($0).bytes) }
     }

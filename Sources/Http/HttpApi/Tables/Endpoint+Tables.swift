@@ -126,14 +126,18 @@ extension HttpAnswer {
         let version: String = page.version.text(page.origin, page.passed)
         if let names = page.rows.namesInJSON {
             let warnings: [String] = [page.rows.warning, page.warningOfKeys].compactMap { $0 }
-            self = .json(
-                .object([
-                    ("columns", .array(names.map(JSON.string))),
-                    ("rows", .decimal(String(decoding: page.rows.bytes, as: UTF8.self))),
-                    ("next", .int(page.next.rawValue)), ("logVersion", .string(version)),
-                    ("skipped", JSON(page.rows.skippedCount)),
-                    ("warnings", .array(warnings.map(JSON.string))),
-                ]))
+            // The rows are JSON already, and readers expect them behind the names of their columns.
+            let front: JSON = .object([
+                ("columns", .array(names.map(JSON.string))),
+                ("next", .int(page.next.rawValue)), ("logVersion", .string(version)),
+                ("skipped", JSON(page.rows.skippedCount)),
+                ("warnings", .array(warnings.map(JSON.string))),
+            ])
+            var body: [UInt8] = Array(front.text.utf8.dropLast()) + #","rows":"#.utf8
+            body.reserveCapacity(body.count + page.rows.bytes.count + 2)
+            body += page.rows.bytes
+            body += "}\n".utf8
+            self.init(200, type: "application/json", body)
             return
         }
         self.init(page.rows)

@@ -46,7 +46,7 @@ enum FileCalls {
         do {
             load = try FileLoad(open, options, into: table) { _ in }
             try load.forEachRow { row, line in
-                rows.append(row.text)
+                rows.append(row.string)
                 lines.append(JSON(line))
                 unheldBytes += 128 + 4 * rows[rows.count - 1].utf8.count
                 if unheldBytes > 1 << 20 { try call.hold(exchange(&unheldBytes, with: 0)) }

@@ -1,9 +1,11 @@
 import Administration
 import Encoding
+import KafkaProtocol
+import SchemaCore
 import Syscalls
 
 /// Sends rows in pages, and all pages in one transaction unless the user has declined that.
-struct RowImport {
+struct RowImport: ~Copyable {
     private(set) var writtenCount: Int = 0
     /// Whether a commit was sent, and is not known to have failed.
     private(set) var mayBeCommitted: Bool = false
@@ -13,7 +15,7 @@ struct RowImport {
     private let columns: [String]?
     private let start: Instant = .now()
     private var transaction: (text: String, timeoutMs: Int64)?
-    private var page: [UInt8] = []
+    private var page: JSONWriter = JSONWriter()
     /// The line in the file of each row of the page.
     private var lines: [Int] = []
     private var warnings: Set<String> = []
@@ -43,10 +45,10 @@ struct RowImport {
         }
     }
 
-    mutating func add(_ row: JSON, line: Int) throws {
-        page += (page.isEmpty ? #"{"rows":[{"insert":"# : #",{"insert":"#).utf8
-        page += row.text(escaping: .minimal).utf8
-        page.append(UInt8(ascii: "}"))
+    mutating func add(_ row: RawSpan, line: Int) throws {
+        page.write(verbatim: lines.isEmpty ? #"{"rows":[{"insert":"# : #",{"insert":"#)
+        page.write(verbatim: row)
+        page.write("}")
         lines.append(line)
         if lines.count == Self.maxRows || page.count >= Self.maxBytes { try send() }
     }
@@ -106,25 +108,28 @@ struct RowImport {
     }
 
     private mutating func send() throws {
-        page.append(UInt8(ascii: "]"))
-        if let columns { page += #","columns":\#(JSON.array(columns.map(JSON.string)).text)"#.utf8 }
-        if let transaction {
-            page += #","transaction":\#(JSON.string(transaction.text).text)"#.utf8
+        page.write("]")
+        if let columns {
+            page.write(verbatim: #","columns":\#(JSON.array(columns.map(JSON.string)).text)"#)
         }
-        page.append(UInt8(ascii: "}"))
-        let bytes: [UInt8]
+        if let transaction {
+            page.write(verbatim: #","transaction":\#(JSON.string(transaction.text).text)"#)
+        }
+        page.write("}")
+        let answer: JSON
         do {
-            bytes = try target.api.bytes(
-                "POST", target.api.path("/rows"), query: target.id.map { [("topicId", $0)] } ?? [],
-                body: page)
+            answer = try target.api.json(
+                in: target.api.bytes(
+                    "POST", target.api.path("/rows"),
+                    query: target.id.map { [("topicId", $0)] } ?? [], body: page.bytes.array,
+                    headers: [("Prefer", "return=minimal")]))
         } catch let refusal
             as TableApi.Refusal
         {
             throw Failure(withLine(refusal.failure.sentence), advice: refusal.failure.advice)
         }
-        let answer: JSON = Self.summary(of: bytes)
         guard answer["written"]?.integer ?? 0 >= lines.count else {
-            let outcomes: [JSON] = JSON(reading: bytes)?["records"]?.items ?? []
+            let outcomes: [JSON] = answer["records"]?.items ?? []
             let index: Int = outcomes.firstIndex { $0["written"]?.boolean != true } ?? 0
             throw Failure(
                 withLine(
@@ -134,25 +139,9 @@ struct RowImport {
         if let text = answer["transaction"]?.string { transaction?.text = text }
         warn(answer["warning"]?.string)
         writtenCount += lines.count
-        page.removeAll(keepingCapacity: true)
+        page.removeAll()
         lines.removeAll(keepingCapacity: true)
         try checkPace()
-    }
-
-    /// The members of an answer without its outcomes of single records, which are most of it.
-    private static func summary(of bytes: [UInt8]) -> JSON {
-        var scanner: JSONScanner = JSONScanner(unsafe bytes.span.bytes)
-        var members: [(String, JSON)] = []
-        var hasMore: Bool = scanner.enter("{")
-        while hasMore {
-            let name: String = String(decoding: bytes[scanner.name()], as: UTF8.self)
-            let value: Range<Int> = scanner.value()
-            if name != "records" {
-                members.append((name, JSON(reading: Array(bytes[value])) ?? .null))
-            }
-            hasMore = scanner.hasMore(before: "}")
-        }
-        return .object(members)
     }
 
     /// Puts the file's line in the place of a row's number in its page.

@@ -1,9 +1,12 @@
+import Bytes
 import Encoding
+import KafkaProtocol
+import SchemaCore
 import Syscalls
 import TableFiles
 
-/// Prints the rows of a table.
-struct RowPrinter {
+/// Prints the rows of a table, straight from the JSON text of their pages.
+struct RowPrinter: ~Copyable {
     enum Style {
         case aligned, csv, json
         /// CSV without apostrophes before formulas.
@@ -19,6 +22,8 @@ struct RowPrinter {
     private var names: [String]?
     /// The aligned rows that wait for the widths of their columns.
     private var waiting: [[JSON]] = []
+    /// The lines of a page.
+    private var lines: JSONWriter = JSONWriter()
 
     /// So many rows are aligned together, under one heading.
     private static let blockRows: Int = 10_000
@@ -31,29 +36,30 @@ struct RowPrinter {
     /// Whether it has had no page yet, not even an empty one that names the columns.
     var isEmpty: Bool { names == nil }
 
-    mutating func add(_ rows: [JSON], named given: [String]) throws {
-        guard names ?? given == given || style == .json else {
-            throw Failure(
-                "the table has got other columns while it was read",
-                advice: "Run the command again.")
+    /// Prints the rows of a page, which names its columns before them, and returns its other members.
+    mutating func add(page: [UInt8]) throws -> JSON {
+        var scanner: JSONScanner = JSONScanner(unsafe page.span.bytes, maxDepth: JSON.maxDepth)
+        var members: [(String, JSON)] = []
+        var hasMore: Bool = scanner.enter("{")
+        while hasMore {
+            let name: String = String(decoding: page[scanner.name()], as: UTF8.self)
+            if name == "rows" {
+                try begin(JSON.object(members)["columns"]?.items?.compactMap(\.string) ?? [])
+                addRows(from: &scanner)
+            } else {
+                members.append((name, Self.value(from: &scanner)))
+            }
+            hasMore = scanner.hasMore(before: "}")
         }
-        if names == nil, style == .csv || style == .exactCSV {
-            try Output.print(verbatim: [CSV.line(given.map { guarded($0) })])
+        guard scanner.finish(), !isEmpty else {
+            throw Failure("the broker has answered with no page of rows")
         }
-        names = given
-        rowCount += rows.count
-        switch style {
-        case .json:
-            try Output.print(
-                verbatim: rows.map { JSON.object(Array(zip(given, $0.items ?? []))).text })
-        case .csv, .exactCSV:
-            try Output.print(
-                verbatim: rows.map { CSV.line(zip(given, $0.items ?? []).map { cell(in: $0, $1) }) }
-            )
-        case .aligned:
-            waiting += rows.map { $0.items ?? [] }
-            if waiting.count >= Self.blockRows { try printWaiting() }
-        }
+        var output: ByteOutput = ByteOutput()
+        try output.add(Output.isTerminal ? lines.bytes.array.printable : lines.bytes.array)
+        try output.flush()
+        lines.removeAll()
+        if waiting.count >= Self.blockRows { try printWaiting() }
+        return .object(members)
     }
 
     /// Prints the rows that still wait.
@@ -61,17 +67,79 @@ struct RowPrinter {
         if style == .aligned, !waiting.isEmpty || rowCount == 0 { try printWaiting() }
     }
 
-    private mutating func cell(in name: String, _ value: JSON) -> String? {
-        if case .null = value { return nil }
-        guard let text = value.string, !jsonNames.contains(name) else { return value.text }
-        return text == "-Infinity" ? text : guarded(text)
+    private mutating func begin(_ given: [String]) throws(Failure) {
+        guard names ?? given == given || style == .json else {
+            throw Failure(
+                "the table has got other columns while it was read",
+                advice: "Run the command again.")
+        }
+        guard exchange(&names, with: given) == nil, style == .csv || style == .exactCSV else {
+            return
+        }
+        for (index, name) in given.enumerated() {
+            if index > 0 { lines.write(",") }
+            name.withBytes { write(text: $0) }
+        }
+        lines.write("\n")
     }
 
-    private mutating func guarded(_ text: String) -> String {
-        guard style == .csv else { return text }
-        let harmless: String = CSV.harmless(text)
-        if harmless.utf8.count > text.utf8.count { guardedCount += 1 }
-        return harmless
+    private mutating func addRows(from scanner: inout JSONScanner) {
+        let isJSON: [Bool] = (names ?? []).map(jsonNames.contains)
+        let labels: [String] = (names ?? []).map { JSON.string($0).text + ":" }
+        var unescaped: ByteBuffer = ByteBuffer()
+        guard scanner.enter("[") else { return }
+        repeat {
+            rowCount += 1
+            guard style != .aligned else {
+                waiting.append(Self.value(from: &scanner).items ?? [])
+                continue
+            }
+            if style == .json { lines.write("{") }
+            var hasMore: Bool = scanner.enter("[")
+            for index in labels.indices where hasMore {
+                if index > 0 { lines.write(",") }
+                if style == .json { lines.write(verbatim: labels[index]) }
+                addCell(from: &scanner, isJSON: isJSON[index], &unescaped)
+                hasMore = scanner.hasMore(before: "]")
+            }
+            if style == .json { lines.write("}") }
+            lines.write("\n")
+        } while scanner.hasMore(before: "]")
+    }
+
+    @inline(always) private mutating func addCell(
+        from scanner: inout JSONScanner, isJSON: Bool, _ unescaped: inout ByteBuffer
+    ) {
+        let first: Unicode.Scalar = scanner.peek()
+        // Stored JSON may have white space and control characters.
+        guard first != "{", first != "[", !isJSON || first == "n" else {
+            let text: String = Self.value(from: &scanner).text
+            guard style != .json else { return lines.write(verbatim: text) }
+            return text.withBytes { CSV.write(cell: $0, to: &lines) }
+        }
+        guard first == "\"", style != .json else {
+            let value: Range<Int> = scanner.value()
+            if first != "n" || style == .json {
+                lines.write(verbatim: scanner.bytes.extracting(value))
+            }
+            return
+        }
+        let range: Range<Int> = scanner.string()
+        let text: RawSpan = scanner.bytes.extracting(range)
+        guard scanner.hadEscape else { return write(text: text) }
+        unescaped.assign(unescaping: text)
+        write(text: unescaped.bytes)
+    }
+
+    private mutating func write(text: RawSpan) {
+        let isGuarded: Bool = style == .csv && CSV.isLikeFormula(text) && text.string != "-Infinity"
+        if isGuarded { guardedCount += 1 }
+        CSV.write(cell: text, isGuarded: isGuarded, to: &lines)
+    }
+
+    private static func value(from scanner: inout JSONScanner) -> JSON {
+        let range: Range<Int> = scanner.value()
+        return (try? JSON.read(scanner.bytes.extracting(range).array, numbers: .exact)) ?? .null
     }
 
     private mutating func printWaiting() throws {

@@ -41,7 +41,8 @@ struct TableApi {
 
     /// Returns the body of an answer; it asks again while the broker is busy, which means that it has done nothing.
     func bytes(
-        _ method: String, _ path: String, query: [(String, String)] = [], body: [UInt8]? = nil
+        _ method: String, _ path: String, query: [(String, String)] = [], body: [UInt8]? = nil,
+        headers: [(name: String, value: String)] = []
     ) throws -> [UInt8] {
         let parameters: String = query.map { "\($0)=\($1.percentEncoded)" }.joined(separator: "&")
         let deadline: Instant = Instant.now().advanced(byMilliseconds: timeoutMs)
@@ -50,7 +51,7 @@ struct TableApi {
             do throws(RegistryError) {
                 reply = try connection.send(
                     method, "/api/v1\(path)\(query.isEmpty ? "" : "?")\(parameters)", body: body,
-                    room: Self.maxAnswerBytes)
+                    room: Self.maxAnswerBytes, adding: headers)
             } catch {
                 guard case .unreachable(let address, let reason) = error else { throw error }
                 throw Failure("the broker at \(address) does not answer: \(reason)")
@@ -66,15 +67,18 @@ struct TableApi {
     func json(_ method: String, _ path: String, query: [(String, String)] = [], body: JSON? = nil)
         throws -> JSON
     {
-        let answer: [UInt8] = try bytes(
-            method, path, query: query, body: body.map { Array($0.text.utf8) })
+        try json(in: bytes(method, path, query: query, body: body.map { Array($0.text.utf8) }))
+    }
+
+    /// Reads the body of an answer.
+    func json(in answer: [UInt8]) throws(Failure) -> JSON {
         guard let json = answer.isEmpty ? .null : try? JSON.read(answer, numbers: .exact) else {
             throw Failure("\(connection.url) does not answer as the HTTP API of Strom does")
         }
         return json
     }
 
-    /// The same; nil for the status 404.
+    /// Returns the JSON of an answer; nil for the status 404.
     func find(_ method: String, _ path: String, query: [(String, String)] = []) throws -> JSON? {
         do { return try json(method, path, query: query) } catch let refusal as Refusal
             where refusal.status == 404

@@ -3,6 +3,7 @@ internal import ArgumentParser
 import Configuration
 internal import Encoding
 import Scheduling
+import Spooling
 import Syscalls
 import TableFiles
 import TableWriting
@@ -108,9 +109,13 @@ struct TableLoad: ParsableCommand {
             let wanted: FileOptions = fileOptions(keeping: kept)
             let load: FileLoad
             do {
-                load = try FileLoad(source.open, wanted, into: table.map(TableColumnList.init)) {
+                load = try FileLoad(
+                    source.open, wanted, into: table.map(TableColumnList.init), spool: .temporary()
+                ) {
                     if $0.isMultiple(of: 1000) { progress.show("checked \($0) rows") }
                 }
+            } catch let error as SpoolError {
+                throw Failure("\(error)", advice: "Name a folder with room in TMPDIR.")
             } catch let failure as Failure
                 where primaryKey == nil
                 && wanted.key.contains(where: { failure.sentence.hasSuffix("no column \($0)") })

@@ -87,12 +87,12 @@ struct TableRead: ParsableCommand {
                     position.append(("logVersion", version))
                 }
                 while printer.isEmpty || printer.rowCount < limit.map(Int.init) ?? .max {
-                    let page: JSON = try api.json(
-                        "GET", api.path("/partitions/\(partition["partition"]?.text ?? "")/rows"),
-                        query: query(for: partition, of: table, after: printer.rowCount) + position)
-                    try printer.add(
-                        page["rows"]?.items ?? [],
-                        named: page["columns"]?.items?.compactMap(\.string) ?? [])
+                    let page: JSON = try printer.add(
+                        page: api.bytes(
+                            "GET",
+                            api.path("/partitions/\(partition["partition"]?.text ?? "")/rows"),
+                            query: query(for: partition, of: table, after: printer.rowCount)
+                                + position))
                     warnings += (page["warnings"]?.items?.compactMap(\.string) ?? []).filter {
                         !warnings.contains($0)
                     }

@@ -2,7 +2,6 @@ import Configuration
 import KafkaClient
 import KafkaMessages
 import KeyedTables
-import LogEngine
 import RecordText
 import SchemaClient
 import SchemaFormats
@@ -15,7 +14,6 @@ struct CommandKeyAudit {
     let schemas: KeySchemas
     private let topic: String
     private let client: KafkaClient
-    private let disk: PosixDisk = PosixDisk(root: Environment.value(of: "TMPDIR") ?? "/tmp")
 
     private static let maxBytes: Int = 256 << 20
 
@@ -36,15 +34,11 @@ struct CommandKeyAudit {
         self.client = client
     }
 
-    func newSpool() -> Spool {
-        Spool(on: disk, name: "strom-\(UInt64.random(in: 0...(.max))).tmp")
-    }
-
     /// Returns a key audit of the records that the topic has now, which has not run yet.
     func begin() throws -> KeyAudit {
         try KeyAudit(
             of: TopicLeaders(of: topic, by: client), configuration, schemas,
             maxBytes: Self.maxBytes,
-            ReservedMemory { _ in }, newSpool: newSpool)
+            ReservedMemory { _ in }, newSpool: Spool.temporary)
     }
 }

@@ -43,7 +43,7 @@ struct TopicRepairKeys: ParsableCommand {
         for _ in 0..<Self.maxRounds {
             let keyAudit: KeyAudit = try keys.begin()
             let repair: KeyRepair = try KeyRepair(
-                after: keyAudit, keys.configuration, keys.schemas, keys.newSpool())
+                after: keyAudit, keys.configuration, keys.schemas, .temporary())
             try repair.run(isDry: dryRun.isOn)
             let found = first ?? (keyAudit.diverged, repair.keyCount)
             first = found
