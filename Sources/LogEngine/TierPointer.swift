@@ -91,7 +91,7 @@ extension TierPointer {
 }
 
 extension TierPointer {
-    /// The same, but records before `startOffset` were deleted.
+    /// Returns a copy that says that the records before `startOffset` were deleted.
     package func moved(to startOffset: Offset) -> TierPointer {
         TierPointer(
             manifest: manifest, manifestByteCount: manifestByteCount,

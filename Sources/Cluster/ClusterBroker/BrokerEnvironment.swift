@@ -61,7 +61,7 @@ package struct BrokerEnvironment: Sendable {
     package var network: PeerNetworkFactory
     /// In a simulation: does what would be the work of the quorum's threads.
     package var later: Execution.Scheduler?
-    /// The same for the threads of services.
+    /// In a simulation: does what would be the work of the services' threads.
     ///
     /// Without it, a broker without threads does their work at once.
     package var serviceWork: Execution.Scheduler?

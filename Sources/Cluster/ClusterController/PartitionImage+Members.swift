@@ -19,7 +19,7 @@ extension PartitionImage {
     /// Whether an operator must choose between the logs of ``disputedLeader`` and of ``formerMembers``.
     package var isDisputed: Bool { disputedLeader >= 0 }
 
-    /// The same with one broker less in sync.
+    /// Returns a copy without this broker in the in-sync set.
     func withoutInSync(_ broker: Int32) -> PartitionImage {
         var next = self
         next.isr = isr.filter { $0 != broker }
@@ -34,14 +34,14 @@ extension PartitionImage {
         return next
     }
 
-    /// The same with a candidate that has started anew, and leads only after its log was compared.
+    /// Returns a copy in which a broker that has restarted leads only after its log was compared.
     func afterRestart(of broker: Int32) -> PartitionImage {
         var next = withoutInSync(broker).remembering(broker)
         next.eligibleLeaderReplicas.removeAll { $0 == broker }
         return next
     }
 
-    /// The same with a replica that lacks committed records, and leads only after an unclean election.
+    /// Returns a copy in which a replica that lacks committed records leads only after an unclean election.
     func disqualifying(_ broker: Int32) -> PartitionImage {
         var next = withoutInSync(broker)
         next.eligibleLeaderReplicas.removeAll { $0 == broker }
@@ -62,7 +62,7 @@ extension PartitionImage {
         return next.held(by: replicas.filter { $0 != broker } + [broker])
     }
 
-    /// The same with a candidate whose directory was missing, and is back.
+    /// Returns a copy in which a replica is a candidate again, because its missing directory is back.
     func afterReturn(of directory: Uuid, on broker: Int32) -> PartitionImage {
         var next = remembering(broker)
         if replicas.count == 1 { next.isr = [broker] }

@@ -62,7 +62,7 @@ extension PartitionImage {
     /// Whether replicas are coming or going.
     package var isMoving: Bool { !adding.isEmpty || !removing.isEmpty }
 
-    /// The same with other replicas; each that stays is in the same directory as before.
+    /// Returns a copy with other replicas; each that stays keeps its directory.
     func held(by replicas: [Int32]) -> PartitionImage {
         var next = self
         next.replicas = replicas

@@ -65,7 +65,7 @@ extension String {
         unicodeScalars.map { UInt8(clamping: $0.value) }
     }
 
-    /// The same of a pattern, where a character may also be written as `\x{1F600}`.
+    /// A pattern in Latin-1, where a character may also be written as `\x{1F600}`.
     fileprivate var latin1Pattern: [UInt8] {
         var pattern: [UInt8] = []
         var rest = latin1[...]

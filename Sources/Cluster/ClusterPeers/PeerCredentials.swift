@@ -10,7 +10,7 @@ package struct PeerCredentials: Sendable {
     package let changed = ChangedCredentials()
     /// Returns the token with which to log in by OAUTHBEARER now, without waiting; nil if there is none.
     package var brokerToken: @Sendable () -> String? = { nil }
-    /// The same for the listener of the metadata quorum.
+    /// Returns the token for the listener of the metadata quorum; nil if there is none.
     package var controllerToken: @Sendable () -> String? = { nil }
     /// Is told of a node that this one cannot log in to, and why.
     package var failed: @Sendable (String, String) -> Void

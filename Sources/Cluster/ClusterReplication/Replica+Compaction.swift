@@ -126,7 +126,7 @@ extension Replica: LogHolder {
         }
     }
 
-    /// The same for all replicas from which this log may have been copied; it may wait for the disk.
+    /// Where compaction ends on all replicas from which this log may have been copied; it may wait for the disk.
     ///
     /// Their segments end elsewhere, but none of them has compacted a record within `min.compaction.lag.ms`.
     package func compactedEndOfSources(now: Timestamp) -> Offset {

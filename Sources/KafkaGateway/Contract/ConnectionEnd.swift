@@ -27,7 +27,7 @@ package enum ConnectionEnd: String, Sendable, CaseIterable {
     case stop
     case fault
 
-    /// The same in words.
+    /// The reason as a sentence for people.
     var explanation: String {
         switch self {
         case .unsupportedVersion:

@@ -123,7 +123,7 @@ package protocol DiskFile: AnyObject, Sendable {
     /// may have marked the unwritten pages clean (ST3).
     func sync() throws(Errno)
 
-    /// The same without the timeout of ``Disk/enableSyncTimeouts(sparing:)``.
+    /// Syncs without the timeout of ``Disk/enableSyncTimeouts(sparing:)``.
     func syncWithoutTimeout() throws(Errno)
 }
 

@@ -104,7 +104,7 @@ package struct DERReader {
         let tag: UInt8
         /// What the element holds.
         let bytes: ArraySlice<UInt8>
-        /// The same with tag and length.
+        /// The whole element, with its tag and length.
         let all: ArraySlice<UInt8>
     }
 

@@ -95,7 +95,7 @@ final class DisklessLeader: @unchecked Sendable {
         return [probe, writer?.outage].compactMap(\.self).first(where: isLong)
     }
 
-    /// The same for replays; one bad object fails on every broker, so only a probe can put the blame on this one.
+    /// The wait of a replay that has become too long; one bad object fails on every broker, so only a probe can put the blame on this one.
     private var replayFailure: Outage? {
         writer?.partitions.values.compactMap(\.outage).first(where: isLong)
     }

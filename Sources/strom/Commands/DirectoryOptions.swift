@@ -23,7 +23,7 @@ struct DirectoryOptions: ParsableArguments {
         help: ArgumentHelp("A default of the broker.", valueName: "key=value", visibility: .hidden))
     var defaults: [KeyValue] = []
 
-    /// The same as options of `strom serve`.
+    /// The directories as options of `strom serve`.
     var serveOptions: ServeOptions {
         var options = ServeOptions()
         options.configFile = config

@@ -146,7 +146,7 @@ package struct TopicDefinition: Sendable, Equatable {
     /// The settings by which records become rows, which also hold for a topic without a lake table.
     package var rows: LakeTableConfiguration { lakeSettings ?? .defaults }
 
-    /// The same if the topic refuses records that do not become rows.
+    /// The settings by which records become rows, if the topic refuses those that do not.
     package var checkedRows: LakeTableConfiguration? {
         isCreatedTable && validatesRows ? rows : nil
     }

@@ -15,7 +15,7 @@ package struct TierConfiguration: Sendable, Equatable {
         case s3 = "sse-s3"
         /// With a key of the cloud's key management service.
         case kms = "sse-kms"
-        /// The same in two layers.
+        /// In two layers, with keys of the cloud's key management service.
         case doubleKMS = "dsse-kms"
     }
 

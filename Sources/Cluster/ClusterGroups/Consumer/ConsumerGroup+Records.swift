@@ -109,7 +109,7 @@ extension ConsumerGroup.Member {
         }
     }
 
-    /// Where it is on its way (`ConsumerGroupCurrentMemberAssignmentValue`).
+    /// The member's current assignment (`ConsumerGroupCurrentMemberAssignmentValue`).
     package var assignmentValue: ConsumerGroupCurrentMemberAssignmentValue {
         ConsumerGroupCurrentMemberAssignmentValue(
             memberEpoch: epoch, previousMemberEpoch: previousEpoch, state: state.rawValue,

@@ -19,7 +19,7 @@ package struct RebalanceCause: Sendable, Equatable {
         case protocolChanged = "protocol-changed"
         case noLeader = "no-leader"
 
-        /// The same in words.
+        /// The reason as a sentence for people.
         package var explanation: String {
             switch self {
             case .joined: "the member has joined"

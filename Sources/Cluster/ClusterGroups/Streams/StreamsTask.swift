@@ -55,7 +55,7 @@ extension StreamsTasks {
         }
     }
 
-    /// The same with the epochs of active tasks.
+    /// The tasks of one role, in order, with the epochs of the active ones.
     func epochs(standby: Bool) -> [StreamsTaskEpochs] {
         ids(standby: standby).map { ids in
             var entry: StreamsTaskEpochs = .init(

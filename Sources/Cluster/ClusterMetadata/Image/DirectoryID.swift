@@ -21,7 +21,7 @@ extension PartitionImage {
         return directories[place]
     }
 
-    /// The same with a broker's replica in another directory.
+    /// Returns a copy with a broker's replica in another directory.
     package func with(_ directory: Uuid, on broker: Int32) -> PartitionImage {
         guard let place = replicas.firstIndex(of: broker) else { return self }
         var next = self

@@ -24,7 +24,7 @@ package struct LakeTable: Sendable, Equatable {
         package var metadataKey: String
         /// By partition; those that were added since the commit have none.
         package var positions: [Position]
-        /// The same in all versions.
+        /// It does not change from one version to the next.
         package var shape: TableShape
         /// How often rows or keys were erased from it.
         package var erasureCount: Int32 = 0

@@ -28,7 +28,7 @@ struct Name: Hashable, Comparable, ExpressibleByStringLiteral, CustomStringConve
     /// For a message: in quotation marks, short, and safe to print.
     var description: String { "\"\(printable)\"" }
 
-    /// The same without quotation marks.
+    /// For a message: short, and safe to print.
     var printable: String {
         let start = String(text.unicodeScalars.prefix(200))
         let escaped = JSON.string(start).text.unicodeScalars.dropFirst().dropLast()

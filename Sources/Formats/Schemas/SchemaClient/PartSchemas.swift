@@ -105,7 +105,7 @@ package final class PartSchemas {
         ownsAll ? true : try ownSubject(of: identifier) != nil
     }
 
-    /// The same by any strategy, because producers choose theirs without telling the topic.
+    /// Whether a schema belongs to the topic by any naming strategy, because producers choose theirs without telling the topic.
     package func mayOwn(_ identifier: SchemaIdentifier) throws(RegistryError) -> Bool {
         if try owns(identifier) { return true }
         // Without a highest id, each plain number would cost a request.

@@ -11,7 +11,7 @@ package protocol Schema: Sendable {
     /// The text that a registry stores. Spellings of the same schema have the same text.
     var canonicalText: String { get }
 
-    /// The same with everything sorted whose order has no meaning, as a registry's `normalize` asks.
+    /// The text with everything sorted whose order has no meaning, as a registry's `normalize` asks.
     var normalizedText: String { get }
 
     /// A text that two schemas share if Confluent's registry takes them for the same, with or without `normalize`.

@@ -25,7 +25,7 @@ struct TableOutline {
         ["key", "value", "unwrap", "mapping"].map { "\(TopicSettings.lakeName).\($0)" }
         + [KeyFormat.setting] + ThrottledReplicas.settingNames
 
-    /// The same for the settings that only a table with the same key inherits.
+    /// The beginnings of the names of settings that only a table with the same key inherits.
     private static let ofKey: [String] = [
         "cleanup.policy", IndexedField.setting, TopicSettings.changesName,
         TopicSettings.deletesName, TopicSettings.mergeName, TopicSettings.partitionerName,

@@ -144,7 +144,7 @@ extension TxnOffsetCommit {
         /// Whether none of its partitions exists.
         var isEmpty: Bool { rows.isEmpty }
 
-        /// The same without the topics that were deleted while it waited.
+        /// Returns the commit without the topics that were deleted while it waited.
         ///
         /// An offset of theirs would hide what was committed since of a topic that has the name now. A client
         /// that is told of an error tries again, and would do just that.

@@ -15,7 +15,7 @@ extension ClientConnection {
     /// The limit of unanswered requests of one connection, which bounds its memory; Java's producer sends five by
     /// default.
     private static let maxWaits = 128
-    /// The same with diskless topics: librdkafka sends a request for each partition, many times during one upload.
+    /// The limit with diskless topics: librdkafka sends a request for each partition, many times during one upload.
     private static let maxDisklessWaits: Int = 2048
     /// An estimate of a wait's own memory: its table entries, its timer and a small response.
     private static let waitByteCount = 512

@@ -11,7 +11,7 @@ package struct ConnectionLimits: Sendable {
     package var perAddress: Int
     /// `max.connections.per.ip.overrides`, of addresses.
     package var perAddressOverrides: [IPAddress: Int] = [:]
-    /// The same of hosts with a name, whose addresses ``ConnectionLedger`` looks up.
+    /// The overrides of hosts with a name, whose addresses ``ConnectionLedger`` looks up.
     package var perNameOverrides: [String: Int] = [:]
     /// `max.connection.creation.rate`, per second.
     package var creationRate: Int
@@ -28,7 +28,7 @@ package struct ConnectionLimits: Sendable {
 
     /// The estimated memory of one connection, including the kernel's share.
     private static let memoryPerConnection = 16 << 10
-    /// The same with TLS: OpenSSL has a session, and a record in each direction if the client stalls.
+    /// The memory of a connection with TLS: OpenSSL has a session, and a record in each direction if the client stalls.
     private static let memoryPerSecureConnection = 64 << 10
     /// The descriptors reserved for logs and peers; at most a quarter of the process's limit is reserved.
     private static let otherDescriptors = 1024

@@ -16,7 +16,7 @@ final class GatewayLoop {
     let table: ApiTable
     /// Finds the requests in what clients send; it knows the largest size.
     private(set) var frames: FrameDecoder
-    /// The same for clients that have not logged in.
+    /// Finds the requests of clients that have not logged in.
     let loginFrames: FrameDecoder
     let memory: LoopMemory
     let shared: GatewayShared

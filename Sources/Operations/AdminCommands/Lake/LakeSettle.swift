@@ -11,7 +11,7 @@ struct LakeSettle: ParsableCommand {
         discussion: """
             A table keeps the rows of records that an unclean election, a damaged log or a
             restored backup has taken from its topic, and raises an alert. So does a change
-            event that it cannot apply, and a field that lies in several columns. This
+            event that it cannot apply, and a field that is in several columns. This
             command ends the alert for what `strom lake status` shows. It changes no row.
 
             EXAMPLES

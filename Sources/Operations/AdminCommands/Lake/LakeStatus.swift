@@ -14,7 +14,7 @@ struct LakeStatus: ParsableCommand {
         discussion: """
             LAG counts the stable offsets that the table lacks. BAD counts the rows whose
             key or value could not be decoded. For tables that are named, the command also
-            shows where they lie, and the keys that have moved to other partitions.
+            shows where they are, and the keys that have moved to other partitions.
 
             STATES
               new        has no commit yet

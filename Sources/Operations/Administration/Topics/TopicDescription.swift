@@ -19,7 +19,7 @@ package struct TopicDescription {
     package let isDiskless: Bool
     /// Nil unless it is a merged table, and ``addProgress(by:)`` was called.
     package private(set) var merging: MergeProgress?
-    /// The same for a rescaling that is under way.
+    /// The progress of a rescaling that is under way, once ``addProgress(by:)`` was called.
     package private(set) var rescaling: String?
     private let ranges: [PartitionName: Range<Int64>]
 

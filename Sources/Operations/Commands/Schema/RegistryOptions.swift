@@ -34,7 +34,7 @@ struct RegistryOptions: ParsableArguments {
         return RegistryClient(connection)
     }
 
-    /// The same for copying the whole registry.
+    /// A client that copies the whole registry.
     func copier() throws -> RegistryCopier { RegistryCopier(connection: try connection()) }
 
     private func connection() throws -> RegistryConnection {

@@ -14,11 +14,11 @@ struct TopicRedrive: ParsableCommand {
         abstract: "Send dead letters back to their own topics.",
         discussion: """
             Each record is written to the partition that it came from, without the __dlq
-            headers. Every group that reads that topic gets it again. The letters that
+            headers. Every group that reads that topic gets it again. The records that
             ordinary consumers write lack those headers: --source names their topic, and
             their keys choose the partitions.
 
-            The letters stay where they are. The group strom.redrive.TOPIC remembers those
+            The records stay where they are. The group strom.redrive.TOPIC remembers those
             that were sent, and a second run leaves them out.
 
             EXAMPLES
@@ -32,21 +32,21 @@ struct TopicRedrive: ParsableCommand {
 
     @Option(
         name: .customLong("where"),
-        help: ArgumentHelp("Only the letters that meet this condition.", valueName: "filter"))
+        help: ArgumentHelp("Only the records that meet this condition.", valueName: "filter"))
     var condition: String?
 
-    @Option(help: "Only the letters of this share group.")
+    @Option(help: "Only the records of this share group.")
     var group: String?
 
     @Option(
         help: ArgumentHelp(
-            "Send the letters without __dlq headers to this topic.", valueName: "topic"))
+            "Send the records without __dlq headers to this topic.", valueName: "topic"))
     var source: String?
 
     @Option(help: "Continue a run that has failed.")
     var cursor: String?
 
-    @Flag(help: "Also send the letters that an earlier run has sent.")
+    @Flag(help: "Also send the records that an earlier run has sent.")
     var again = false
 
     @OptionGroup var dryRun: DryRun
@@ -93,7 +93,7 @@ struct TopicRedrive: ParsableCommand {
                 message,
                 advice: dryRun.isOn
                     ? nil
-                    : "Continue with --cursor \(redrive.cursor ?? ""), which may repeat one letter."
+                    : "Continue with --cursor \(redrive.cursor ?? ""), which may repeat one record."
             )
         }
         try report(redrive, error: signal == nil ? nil : "interrupted")
@@ -101,7 +101,7 @@ struct TopicRedrive: ParsableCommand {
         guard dryRun.isOn || redrive.outcomes.allSatisfy({ $0.reason == nil }) else {
             let lacksSource: Bool = source == nil && redrive.outcomes.contains { $0.topic == nil }
             throw Failure(
-                "some letters were skipped",
+                "some records were skipped",
                 advice: lacksSource
                     ? "--source TOPIC takes those whose headers name no topic." : nil)
         }
@@ -114,7 +114,7 @@ struct TopicRedrive: ParsableCommand {
             redrive.sentBefore == 0
             ? []
             : [
-                "Left out: \(Count.of(redrive.sentBefore, "letter")) that an earlier run has sent; --again sends those too."
+                "Left out: \(Count.of(redrive.sentBefore, "record")) that an earlier run has sent; --again sends those too."
             ]
         guard !redrive.outcomes.isEmpty else {
             return error == nil

@@ -27,16 +27,16 @@ package final class Redrive {
     /// Tells whether a letter in a partition is chosen.
     package typealias Choice = (borrowing Record, RecordPosition, Int32) throws -> Bool
 
-    /// If set, only the letters of this share group are chosen.
+    /// If set, only the records of this share group are chosen.
     package var group: String?
-    /// The topic of the letters whose headers name none, such as those that an ordinary consumer has written.
+    /// The topic of the records whose headers name none, such as those that an ordinary consumer has written.
     package var origin: String?
     /// Tells why a topic must not get letters.
     package var objection: (_ topic: String) -> String? = { _ in nil }
-    /// Whether it also sends the letters that an earlier run has sent.
+    /// Whether it also sends the records that an earlier run has sent.
     package var repeats: Bool = false
     package private(set) var outcomes: [Outcome] = []
-    /// How many chosen letters it has left out for that reason.
+    /// How many chosen records it has left out for that reason.
     package private(set) var sentBefore: Int = 0
     private var sent: SentLetters
     private var previews: [String: RedriveTarget] = [:]
@@ -68,7 +68,7 @@ package final class Redrive {
     package var warnings: [String] {
         [sent.warning].compactMap(\.self)
             + previews.compactMap { topic, target in
-                target.doubt.map { "\(topic) may still refuse letters: \($0)" }
+                target.doubt.map { "\(topic) may still refuse records: \($0)" }
             }.sorted()
     }
 

@@ -5,7 +5,7 @@ import Syscalls
 ///
 /// The tier keeps a tombstone for `delete.retention.ms` after the compaction that removes the older values of its key.
 /// So the run has that long from the first compaction that ends while it reads, like any consumer. Only a compaction
-/// purges, so the run may take longer if no other follows, which its hold ensures.
+/// purges, and the index blocks further compactions while it reads, so the run may take longer.
 struct FirstPass {
     private let cleanedInTier: Offset
     /// The last time at which `cleanedInTier` was seen unchanged.

@@ -77,7 +77,7 @@ struct Evacuation {
             let own = tables.first { $0.state != "dropped" && $0.location.hasPrefix(store) }
             guard let name = own?.name else { continue }
             throw Failure(
-                "the table \(name) lies in the data directory of node \(node), and tables do not move",
+                "the table \(name) is in the data directory of node \(node), and tables do not move",
                 advice:
                     "Copy the rows that you need, and delete it with `\(commandLine("lake drop", name))`."
             )
