@@ -249,7 +249,7 @@ def test_dead_letters_go_back_from_the_page_of_their_group(site: Site, tab: Tab)
     assert [found[:3] for found in site.read("jobs")] == [(None, b'{"n": 1}', None)]
     tab.click("Send back")
     tab.click("Preview")
-    tab.sees("This sends 1 record back", "It leaves out 1 letter")
+    tab.sees("This sends 1 record back", "It leaves out 1 record")
     tab.page.get_by_label("sent before").check()
     tab.click("Preview")
     tab.sees("This sends 2 records back")

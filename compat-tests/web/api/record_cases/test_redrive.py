@@ -43,7 +43,7 @@ def test_letters_go_back_with_their_bytes(api: Api) -> None:
     while cursor:
         cursor = api.post("/topics/dlq.jobs/redrive", cursor=cursor, timeoutMs=1)["cursor"]
     assert api.post("/topics/dlq.jobs/redrive", group="pointing")["sentBefore"] == 3
-    assert "Left out: 1 letter" in strom("topic", "redrive", "dlq.jobs", "--where", "n > 1", *at)
+    assert "Left out: 1 record" in strom("topic", "redrive", "dlq.jobs", "--where", "n > 1", *at)
     api.post("/topics/dlq.jobs/redrive", group="pointing", again=True)
     strom("topic", "redrive", "dlq.jobs", "--where", "n > 1", "--again", *at)
     assert [each[2:] for each in stored(api, "jobs")] == jobs * 4 + jobs[:1]

@@ -35,7 +35,7 @@ function letters(queue) {
     if (page instanceof Error) return stack(failure(page));
     const isWhole = !page.unavailable.length && ["end", "limit"].includes(page.stopped);
     return [
-        !isWhole && stack(notice("warn", `Not all of ${topic} was read, so letters may be missing here.`)),
+        !isWhole && stack(notice("warn", `Not all of ${topic} was read, so records may be missing here.`)),
         page.records.length
             ? grid("letters", page.records, [
                 { title: "Letter", cell: (r) => h("a", { href: hrefOf(queue, placeOf(r)) }, placeOf(r)) },

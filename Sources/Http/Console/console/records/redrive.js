@@ -60,12 +60,12 @@ const plan = (run) => [
         run.sent > 0 && "Every group that reads these topics gets them.",
     ),
     run.sentBefore > 0 &&
-    notice("info", `It leaves out ${plural(run.sentBefore, "letter")} that an earlier run has sent.`),
+    notice("info", `It leaves out ${plural(run.sentBefore, "record")} that an earlier run has sent.`),
     [...run.warnings].map((warning) => notice("warn", sentence(warning))),
     run.outcomes.length > 0 && grid("outcomes", run.outcomes, [
         { title: "Topic", value: (o) => o.topic, classes: "wrap" },
         { title: "Records", value: (o) => o.records, format: count },
-        { title: "First letter", value: (o) => o.first },
+        { title: "First record", value: (o) => o.first },
         { title: "Outcome", value: (o) => o.skipped ? `skipped: ${o.skipped}` : "will be sent", classes: "wrap" },
     ]),
 ];
@@ -86,7 +86,7 @@ export function redrive(view, topic, { filter, search, group }) {
                 hint: "Such as offset >= 120. The whole topic is searched.",
             }),
             row(field("Text", "search", { value: search }), field("Group", "group", { value: group })),
-            check("Also the letters that were sent before", "again", { value: "true" }),
+            check("Also the records that were sent before", "again", { value: "true" }),
         ],
         async preview(values) {
             const dry = new Run(`${route}/preview`, { ...values }), dialog = document.querySelector("dialog");
@@ -105,8 +105,8 @@ export function redrive(view, topic, { filter, search, group }) {
             const left = run.outcomes.filter((o) => o.skipped).map((o) =>
                 `${count(o.records)} from ${o.first} on: ${o.skipped}.`
             );
-            if (left.length) warn("Some letters were skipped", left.join(" "));
-            else if (run.warnings.size) warn("The letters were sent", [...run.warnings].map(sentence).join(" "));
+            if (left.length) warn("Some records were skipped", left.join(" "));
+            else if (run.warnings.size) warn("The records were sent", [...run.warnings].map(sentence).join(" "));
             return `Sent ${plural(run.sent, "record")} back`;
         },
     });
