@@ -83,7 +83,7 @@ extension JSON {
 
 extension JSONScanner {
     /// Consumes a value, and builds it.
-    fileprivate mutating func tree(_ numbers: JSON.Numbers) -> JSON {
+    package mutating func tree(_ numbers: JSON.Numbers) -> JSON {
         if levelsLeft == 0 { fail(.tooDeep) }
         let first = peek()
         switch first {
@@ -111,7 +111,7 @@ extension JSONScanner {
     }
 
     /// The text of the string that was consumed last.
-    private func text(_ range: Range<Int>) -> String {
+    package func text(_ range: Range<Int>) -> String {
         guard hadEscape else { return bytes.extracting(range).string }
         var text = ""
         bytes.extracting(range).unescape { plain, escaped in

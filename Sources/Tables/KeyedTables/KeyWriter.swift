@@ -1,5 +1,6 @@
+import Avro
 package import Encoding
-import Fields
+package import Fields
 import JSONSchemas
 import SchemaCore
 import SchemaFormats
@@ -44,6 +45,12 @@ package struct KeyWriter {
     /// Whether it writes JSON other than Connect's.
     package var writesJSON: Bool {
         schema.map { $0.type == .json } ?? (form.isJSON && form.connect == nil)
+    }
+
+    /// Compiles it for keys that are given as these columns; nil if its form does not allow that.
+    package func plan(for columns: [Column]) -> KeyPlan? {
+        guard form.isJSON ? converter?.converts != true : !form.frame.isEmpty else { return nil }
+        return KeyPlan(form, schema?.schema as? AvroSchema, columns: columns)
     }
 
     /// Serializes a key; dates, times and decimals may be given as logical values instead of their stored representation.

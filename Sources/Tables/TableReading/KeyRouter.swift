@@ -96,6 +96,14 @@ struct KeyRouter {
         try locate(keys, by: names, asking: asksIndex).map(\.places)
     }
 
+    /// Returns what gives a whole key its one destination, if neither the index is asked nor a warning is due.
+    func plan() throws -> (plan: KeyPlan, placer: KeyPlacer)? {
+        guard !asksIndex, warning == nil else { return nil }
+        return try TypedKeySerializer(of: table.keyNames, in: table, forms).plan.map {
+            ($0, placer)
+        }
+    }
+
     /// Returns the destinations of the keys of records.
     func destinations(ofKeysIn records: [ProducedRecord]) throws -> [[KeyPlacer.Destination]] {
         let usual: [KeyPlacer.Destination] = records.map(placer.destination)

@@ -56,6 +56,8 @@ struct TableForWriting: WritableTable {
         return (all, router.warning(about: all))
     }
 
+    func keyPlan() throws -> (plan: KeyPlan, placer: KeyPlacer)? { try KeyRouter(table).plan() }
+
     func positions(of keys: [[JSON]]) throws -> [[RowPosition]] {
         guard table.hasIndex else {
             throw TableReadError(

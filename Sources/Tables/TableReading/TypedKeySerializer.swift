@@ -53,6 +53,9 @@ final class TypedKeySerializer {
         mayOmitNulls = versions.count > 1
     }
 
+    /// Gives the bytes of ``encoding(of:)`` to the keys that it takes.
+    var plan: KeyPlan? { writers.first?.plan(for: columns) }
+
     /// Whether its keys are JSON with a time or a double, which stored keys may spell in another way than it does.
     var hasSpellings: Bool { spellsValues && columns.contains(where: \.hasSpellings) }
 

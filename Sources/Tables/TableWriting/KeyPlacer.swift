@@ -59,8 +59,11 @@ package struct KeyPlacer {
 
     /// Returns where a key belongs that the topic does not have yet.
     package func destination(of key: SerializedKey) -> Destination {
-        Destination(
-            partition: partitioner.partition(of: key.bytes, count: partitionCount), key: key)
+        Destination(partition: partition(of: unsafe key.bytes.span.bytes), key: key)
+    }
+
+    func partition(of key: RawSpan) -> Int32 {
+        partitioner.partition(of: key, count: partitionCount)
     }
 
     /// The same for the key of a record, whose JSON gets the layout that the topic's keys have.

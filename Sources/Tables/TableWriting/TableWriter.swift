@@ -1,3 +1,4 @@
+import Bytes
 import Configuration
 import Encoding
 import Fields
@@ -29,6 +30,21 @@ package final class TableWriter {
     private let columns: [String]?
     /// Whether an insert takes the other columns from the row that its key has.
     private var keepsColumns: Bool = false
+    private let mergesFields: Bool
+    private let maxRecordBytes: Int
+    /// The members of the change that is being written.
+    private var row: Row = Row()
+    /// The names of ``keyNames`` and ``columns``, the latter in reverse order; and those that an insert does not write to the value.
+    private let keyRows: [Names]
+    private let listed: Row
+    private var keyOnly: Names?
+    /// Which of ``listed`` the row has.
+    private var isNamed: [Bool]
+
+    private final class Names {
+        let row: Row
+        init(_ names: [String]) { row = Row(names: names) }
+    }
 
     private struct PlacedKey: Hashable {
         let partition: Int32?
@@ -56,6 +72,13 @@ package final class TableWriter {
             ? [["__key"]]
             : table.keyColumns.map { [$0, "__key_" + $1.name, $1.name] + $1.sourceNames }
         twinNames = Set(table.twinColumns.flatMap { [$0.name] + $0.sourceNames })
+        mergesFields = if case .merged(.fields) = definition.role { true } else { false }
+        maxRecordBytes = table.configuration.maxMessageBytes
+        keyRows = keyNames.map(Names.init)
+        var distinct: Set<[UInt8]> = []
+        listed = Row(
+            names: (columns ?? []).filter { distinct.insert(Array($0.utf8)).inserted }.reversed())
+        isNamed = distinct.map { _ in false }
         guard let columns, table.configuration.keepsMissingColumns else { return }
         keepsColumns = try values().shape.hasField(besides: columns + twinNames)
     }
@@ -65,19 +88,87 @@ package final class TableWriter {
         keepsColumns || change.kind == .update || change.position != nil
     }
 
-    /// Returns the records of each change; a delete has one for each partition that has its key.
+    /// Returns the records of some changes of a call's `body`; a delete has one for each partition that has its key.
     ///
     /// With the table's stable `ends`, it refuses a position whose row was replaced below them.
     ///
     /// - Throws: a ``TableWriteError`` that names the first change that is refused, or an error of the table.
-    package func records(for changes: [RowChange], currentBelow ends: [Offset] = []) throws
+    package func records(
+        for changes: [RowChange], in body: [UInt8], currentBelow ends: [Offset] = []
+    ) throws
+        -> RecordList
+    {
+        var list: RecordList = RecordList()
+        let done: Int =
+            try changes.contains { readsRow(for: $0) } ? 0 : insert(changes, in: body, into: &list)
+        let rest: [RowChange] = Array(changes[done...])
+        for (change, records) in zip(
+            rest, try lookedUpRecords(for: rest, in: body, currentBelow: ends))
+        {
+            for record in records { list.append(record, origin: change.number) }
+        }
+        return list
+    }
+
+    /// Writes the first changes, as long as they are inserts that need no lookup and no header, and returns their number.
+    ///
+    /// It allocates nothing for a row of scalars.
+    private func insert(_ changes: [RowChange], in body: [UInt8], into list: inout RecordList)
+        throws -> Int
+    {
+        guard let first = changes.first, first.kind == .insert else { return 0 }
+        let values: ValueEncoder = try Self.naming(first.number) {
+            try check(.insert)
+            return try self.values()
+        }
+        let keys: (plan: KeyPlan, placer: KeyPlacer)? = isKeyed ? try table.keyPlan() : nil
+        guard keys != nil || !isKeyed, !(mergesFields && values.hasRequiredDefault) else {
+            return 0
+        }
+        var cells: [Int] = keyRows.map { _ in 0 }
+        list.items.reserveCapacity(changes.count)
+        list.bytes.reserve(body.count / 2)
+        for change in changes {
+            let isWritten: Bool = try Self.naming(change.number) {
+                guard change.kind == .insert else { return false }
+                try read(change, in: body)
+                let start: Int = list.bytes.count
+                for column in cells.indices {
+                    cells[column] = row.cell(namedAs: keyRows[column].row) ?? -1
+                }
+                // A row of a topic without a primary key may have `__key`.
+                guard keys?.plan.append(cells, of: row, to: &list.bytes) ?? (row["__key"] == nil)
+                else { return false }
+                let key: Range<Int> = start..<list.bytes.count
+                try complete(forInsert: true)
+                let hasValue: Bool = try values.append(
+                    row, prefersDefaults: !mergesFields, to: &list.bytes)
+                list.items.append(
+                    RecordList.Item(
+                        origin: change.number,
+                        partition: keys?.placer.partition(of: list.bytes.bytes.extracting(key)),
+                        key: isKeyed ? key : nil,
+                        value: hasValue ? key.upperBound..<list.bytes.count : nil))
+                try checkSize(list.bytes.count - start)
+                return true
+            }
+            guard isWritten else { break }
+        }
+        return list.items.count
+    }
+
+    /// Returns the records of each change, for which it asks the table where their keys belong and what their rows have.
+    private func lookedUpRecords(
+        for changes: [RowChange], in body: [UInt8], currentBelow ends: [Offset]
+    ) throws
         -> [[ProducedRecord]]
     {
+        guard !changes.isEmpty else { return [] }
         var keys: [Int: [JSON]] = [:]
         for (index, change) in changes.enumerated() {
             try Self.naming(change.number) {
                 try check(change.kind)
-                try checkColumns(of: change)
+                try read(change, in: body)
                 if isKeyed, change.position == nil { keys[index] = try key(of: change) }
             }
         }
@@ -112,6 +203,7 @@ package final class TableWriter {
                         .conflict, "another writer has changed this row since it was read",
                         advice: "Run the statement again.")
                 }
+                try read(change, in: body)
                 var records: [ProducedRecord] =
                     change.kind != .update && positions[index].isEmpty
                     ? try newRecords(for: change, to: destinations[index])
@@ -119,7 +211,7 @@ package final class TableWriter {
                 if change.kind != .delete, let found = destinations[index], found.count > 1 {
                     records += tombstones(among: found, beside: records[0])
                 }
-                try records.forEach(checkSize)
+                for record in records { try checkSize(record.byteCount) }
                 guard !stored.isEmpty else { return records }
                 for record in records
                 where !changedKeys.insert(PlacedKey(partition: record.partition, bytes: record.key))
@@ -165,23 +257,28 @@ package final class TableWriter {
             .conflict, "cannot \(kind.rawValue) rows of topic \(table.name): \(reason)")
     }
 
-    private func checkColumns(of change: RowChange) throws(TableWriteError) {
-        guard let columns else { return }
+    /// Splits a change into ``row``, and checks its names against ``columns``.
+    private func read(_ change: RowChange, in body: [UInt8]) throws(TableWriteError) {
+        _ = row.split(json: unsafe body.span.bytes.extracting(change.row), maxDepth: JSON.maxDepth)
+        guard columns != nil else { return }
         guard change.kind == .insert else {
             throw TableWriteError(.invalidRequest, "a call with columns can only insert rows")
         }
-        // Most rows name the columns in order.
-        for (index, (name, _)) in change.row.enumerated()
-        where columns.dropFirst(index).first != name && !columns.contains(name) {
-            throw TableWriteError(.invalidRequest, "columns lacks \(name.prefix(200))")
+        var last: Int = 0
+        for index in isNamed.indices { isNamed[index] = false }
+        for cell in 0..<row.count {
+            guard let index = listed.cell(named: row.name(of: cell), before: last) else {
+                throw TableWriteError(
+                    .invalidRequest, "columns lacks \(row.member(cell).name.prefix(200))")
+            }
+            (last, isNamed[index]) = (index, true)
         }
     }
 
-    private func checkSize(of record: ProducedRecord) throws {
-        let limit: Int = table.configuration.maxMessageBytes
-        guard record.byteCount > limit else { return }
+    private func checkSize(_ count: Int) throws {
+        guard count > maxRecordBytes else { return }
         throw TableWriteError(
-            .badData, "its record has \(record.byteCount) bytes, and max.message.bytes is \(limit)")
+            .badData, "its record has \(count) bytes, and max.message.bytes is \(maxRecordBytes)")
     }
 
     private func values() throws -> ValueEncoder {
@@ -191,9 +288,9 @@ package final class TableWriter {
     }
 
     private func key(of change: RowChange) throws(DataError) -> [JSON] {
-        let members: JSON = .object(change.row)
-        return try keyNames.enumerated().map { index, names throws(DataError) in
-            guard let given = names.lazy.compactMap({ members[$0] }).first else {
+        try keyNames.enumerated().map { index, names throws(DataError) in
+            guard let given = row.cell(namedAs: keyRows[index].row).map({ row.member($0).value })
+            else {
                 throw DataError("it lacks the column \(names[0]) of the primary key")
             }
             guard let fit = keyFits.dropFirst(index).first else { return given }
@@ -227,22 +324,22 @@ package final class TableWriter {
         -> [ProducedRecord]
     {
         var record: ProducedRecord = ProducedRecord(key: nil, value: nil, headers: [])
+        let given: JSON? =
+            isKeyed ? nil : row.cell(namedAs: Row(names: ["__key"])).map { row.member($0).value }
         if change.kind == .insert {
-            let row: [(String, JSON)] = try assignments(of: change).filter { name, _ in
-                // A member of the value that is named `__key` has a column with another name.
-                try name != "__key" && (values().hasColumn(name) || !(isKeyed && isOfKey(name)))
-            }
+            try complete(forInsert: true)
             // A default must not replace the value that a merged row has.
-            let mergesFields: Bool =
-                if case .merged(.fields) = definition.role { true } else { false }
             record.value = try values().value(of: row, prefersDefaults: !mergesFields)
-            if mergesFields, let names = try values().givenFields(of: row) {
+            if mergesFields, try values().hasRequiredDefault {
+                let names: [String] = try values().shape.fields(of: row.members).filter {
+                    !$1.isNull
+                }.map(\.0)
                 record.headers.append(
                     (Self.columnsHeader, Array(names.joined(separator: ",").utf8)))
             }
         }
         guard let destinations else {
-            guard let key = JSON.object(change.row)["__key"], !key.isNull else { return [record] }
+            guard let key = given, !key.isNull else { return [record] }
             record.key = key.string.flatMap { Base64.bytes($0) }
             guard record.key != nil else {
                 throw DataError("it is no string in Base64").inside(field: "__key")
@@ -276,15 +373,15 @@ package final class TableWriter {
             return [tombstone]
         }
         if change.position != nil,
-            let (name, _) = try change.row.first(where: { try isOfKey($0.0) })
+            let (name, _) = try row.members.first(where: { try isOfKey($0.0) })
         {
             throw TableWriteError(
                 .conflict,
                 "an update cannot change \(name), which is in the primary key of \(table.name)",
                 advice: "Insert the new row, and delete the old one.")
         }
-        let row: [(String, JSON)] = try assignments(of: change).filter { try !isOfKey($0.0) }
-        guard !row.isEmpty || change.kind == .insert else {
+        try complete(forInsert: false)
+        guard (0..<row.count).contains(where: { row.has($0) }) || change.kind == .insert else {
             throw TableWriteError(.invalidRequest, "an update must set a column")
         }
         return try originals.map { original in
@@ -292,19 +389,37 @@ package final class TableWriter {
             record.timestamp = nil
             if definition.isMerged { record.headers.removeAll { $0.name.hasPrefix("strom.") } }
             if definition.role == .merged(.fields([:])) {
-                let names: String = try values().fieldNames(of: row).joined(separator: ",")
+                let names: String = try values().fieldNames(of: row.members).joined(separator: ",")
                 record.headers.append((Self.columnsHeader, Array(names.utf8)))
             }
             return record
         }
     }
 
+    /// Leaves in ``row`` what goes into the value.
+    ///
     /// An insert replaces each of the ``columns`` whole, and with null if its row has no value there.
-    private func assignments(of change: RowChange) throws -> [(String, JSON)] {
-        guard let columns else { return change.row }
-        let shape: WrittenColumn = try values().shape
-        let named: Set<String> = Set(change.row.map(\.0))
-        return change.row.map { ($0, shape[$0]?.completing($1) ?? $1) }
-            + columns.filter { !named.contains($0) }.map { ($0, .null) }
+    private func complete(forInsert: Bool) throws {
+        if columns != nil {
+            for cell in 0..<row.count where row[cell].has("{", at: 0) {
+                let (name, value): (String, JSON) = row.member(cell)
+                guard let text = try values().shape[name]?.completing(value).bytes else { continue }
+                row.set(cell, to: unsafe text.span.bytes)
+            }
+            for index in isNamed.indices.reversed() where !isNamed[index] {
+                row.append(index, of: listed)
+            }
+        }
+        guard forInsert else {
+            for name in keyNames.joined() where try isOfKey(name) { row[name] = nil }
+            return
+        }
+        // A member of the value that is named `__key` has a column with another name.
+        let names: Names =
+            try keyOnly
+            ?? Names(
+                ["__key"] + keyNames.joined().filter { try isKeyed && !values().hasColumn($0) })
+        keyOnly = names
+        while let cell = row.cell(namedAs: names.row) { row.remove(cell) }
     }
 }

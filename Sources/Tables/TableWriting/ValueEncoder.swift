@@ -1,7 +1,9 @@
 import Avro
+import Bytes
 import Encoding
 import Fields
 import JSONSchemas
+import KafkaProtocol
 import KeyedTables
 import LakeColumns
 import RecordText
@@ -14,7 +16,7 @@ import SchemaFormats
 /// A new value has the newest schema of the topic's subject. A changed one keeps its version if that can hold the change.
 final class ValueEncoder {
     private let table: any WritableTable
-    let shape: WrittenColumn
+    let shape: InputColumn
     /// Nil if the whole value is one column of bytes, text or JSON.
     private let newest: CompiledSchema?
     /// Whether values name their schema.
@@ -23,28 +25,24 @@ final class ValueEncoder {
     private let isStruct: Bool
     private let jsonDecoder: JSONValueDecoder?
     /// The schemas that were used, by their ids.
-    private var versions: [Int32: Version] = [:]
+    private var versions: [Int32: VersionEncoder] = [:]
     private var versionChoice: VersionChoice?
-
-    private struct Version {
-        let compiled: CompiledSchema
-        let converter: KeyConverter
-        /// Nil unless it is a JSON Schema.
-        let json: RowForms?
-        let avro: AvroRows?
-    }
+    /// The version of new values, and the bytes before their payloads.
+    private var current: VersionEncoder?
+    private var frame: [UInt8] = []
+    private let nothing: Row = Row()
 
     /// Throws unless rows of the table can be written.
     init(of table: any WritableTable, _ readCell: @escaping CellReader) throws {
         self.table = table
-        shape = WrittenColumn(parts: table.valueColumns, declared: table.versions?.root, readCell)
+        shape = InputColumn(parts: table.valueColumns, declared: table.versions?.root, readCell)
         hasFrames = table.modes.value != .latest
         newest = try table.newestSchema(of: .value)
         isStruct =
             switch newest?.schema {
             case let json as JSONSchema:
                 if case .object = ValueForm(at: [0], in: json).kind { true } else { false }
-            case let avro as AvroSchema: AvroRows.isRecord(avro.root, in: avro)
+            case let avro as AvroSchema: avro.types[avro.only(in: avro.root).type].kind == .record
             default: newest != nil
             }
         jsonDecoder = newest.flatMap {
@@ -68,6 +66,12 @@ final class ValueEncoder {
                 "the schema of topic \(table.name) has the rule \(rule), which encrypts data; Strom would write it unencrypted"
             )
         }
+        current = try newest.map(version)
+        guard let newest, hasFrames else { return }
+        frame =
+            SchemaFrame(
+                .id(newest.registered.id ?? 0), message: newest.type == .protobuf ? [0] : []
+            ).bytes
     }
 
     private static func unwritable(_ topic: String) -> TableWriteError {
@@ -87,50 +91,75 @@ final class ValueEncoder {
         row.compactMap { shape[$0.0]?.fieldName }
     }
 
-    /// Returns the fields to which a new row gives a value; nil if all others are null in its record.
-    func givenFields(of row: [(String, JSON)]) throws -> [String]? {
-        guard let newest, try version(newest).avro?.hasRequiredDefault == true else { return nil }
-        return try RowPatch(row, in: shape).fields.filter { !$1.isNull }.map(\.0)
+    /// Whether a field that cannot be null has a default, which a new payload then has in the place of no value.
+    var hasRequiredDefault: Bool {
+        current?.plan.map { $0.after == nil ? $0.fields : $0.eventFields }?.contains {
+            $0.null == nil && $0.absent != nil
+        } == true
     }
 
-    /// Returns the value of a new row; a column that the row lacks is null, or with `prefersDefaults` has its default.
-    func value(of row: [(String, JSON)], prefersDefaults: Bool = false) throws -> [UInt8]? {
-        guard newest != nil else { return try wholeValue(of: row) }
-        let patch: RowPatch = try RowPatch(row, in: shape)
-        return try value(ofFields: patch.fieldValue, prefersDefaults: prefersDefaults)
+    /// Appends the value of a new row, or returns false for null; a column that the row lacks is null, or with `prefersDefaults` has its default.
+    func append(_ row: borrowing Row, prefersDefaults: Bool = false, to out: inout ByteBuffer)
+        throws -> Bool
+    {
+        guard let current else {
+            return try wholeValue(of: row.members).map { out.append(unsafe $0.span.bytes) } != nil
+        }
+        let policy: WritePlan.Policy = WritePlan.Policy(prefersDefaults: prefersDefaults)
+        let start: Int = out.count
+        out.append(unsafe frame.span.bytes)
+        if let plan = current.plan {
+            try current.append(row, over: nothing, policy, by: plan, to: &out)
+        } else if !current.append(json: row, to: &out) {
+            out.truncate(to: start)
+            try append(fields: .object(shape.fields(of: row.members)), policy, to: &out)
+        }
+        return true
+    }
+
+    /// Returns the value of a new row.
+    func value(of row: borrowing Row, prefersDefaults: Bool = false) throws -> [UInt8]? {
+        var isPresent: Bool = false
+        let bytes: [UInt8] = try ByteBuffer.collect {
+            isPresent = try append(row, prefersDefaults: prefersDefaults, to: &$0)
+        }
+        return isPresent ? bytes : nil
     }
 
     /// Returns a stored record with new values in some columns.
-    func record(_ stored: StoredRecord, changing row: [(String, JSON)]) throws -> ProducedRecord {
+    func record(_ stored: StoredRecord, changing row: borrowing Row) throws -> ProducedRecord {
         var record: ProducedRecord = stored.record
         let header: [UInt8]? = record.headers.last { $0.name == RecordPart.value.header }?.value
-        guard let newest, isStruct else {
+        guard let newest, let current, isStruct else {
             if newest != nil { record.headers.removeAll { $0.name == RecordPart.value.header } }
             record.value = try value(of: row)
             return record
         }
         guard newest.type != .protobuf else { throw Self.unwritable(table.name) }
-        let patch: RowPatch = try RowPatch(row, in: shape)
+        let fields: JSON = current.plan == nil ? .object(try shape.fields(of: row.members)) : .null
         // Whether a masked value fits another version would tell about that value to anybody who can register one.
         if table.hasMasks, !hasFrames, let jsonDecoder {
             let old: [UInt8] = stored.fields?.bytes ?? record.value ?? []
-            try jsonDecoder.check(patch.fieldValue.bytes)
+            try jsonDecoder.check(fields.bytes)
             record.headers.removeAll { $0.name == RecordPart.value.header }
-            record.value = try patch.applied(
-                toJSON: Array(old.dropFirst(old.first == 0 ? 5 : 0)), removesNulls: false)
+            record.value = try shape.setting(
+                row.members, in: Array(old.dropFirst(old.first == 0 ? 5 : 0)), removesNulls: false)
             return record
         }
         guard !table.hasMasks || stored.fields == nil else {
             throw maskedRefusal("only its lake table has this row")
         }
-        let bytes: [UInt8] = try stored.fields.map { try value(ofFields: $0) } ?? record.value ?? []
+        let bytes: [UInt8] =
+            try stored.fields.map { fields in
+                try ByteBuffer.collect { try append(fields: fields, .init(), to: &$0) }
+            } ?? record.value ?? []
         let (own, frameCount) = try version(
             of: bytes, header: stored.fields == nil ? header : nil, at: record.timestamp ?? -1)
-        let payload: ArraySlice<UInt8> = bytes.dropFirst(frameCount)
+        let payload: [UInt8] = Array(bytes.dropFirst(frameCount))
         let isNewest: Bool = own.compiled.registered.id == newest.registered.id
         // Avro tells only by writing the change whether a version holds it.
-        if hasFrames, stored.fields == nil, !isNewest, own.json?.declares(patch.fieldValue) ?? true,
-            let changed = try? changing(payload, of: own, by: patch, as: own, isNewest: false)
+        if hasFrames, stored.fields == nil, !isNewest, own.forms?.declares(fields) ?? true,
+            let changed = try? changing(payload, of: own, by: row, fields, as: own, isNewest: false)
         {
             record.value = bytes.prefix(frameCount) + changed
             return record
@@ -142,10 +171,10 @@ final class ValueEncoder {
                 "the newest version of its schema is not backward compatible with that of this row")
         }
         let changed: [UInt8] = try changing(
-            payload, of: own, by: patch, as: version(newest), isNewest: true)
+            payload, of: own, by: row, fields, as: current, isNewest: true)
         let keepsFrame: Bool = hasFrames && isNewest && stored.fields == nil
         if !keepsFrame { record.headers.removeAll { $0.name == RecordPart.value.header } }
-        record.value = (keepsFrame ? Array(bytes.prefix(frameCount)) : frame(of: newest)) + changed
+        record.value = (keepsFrame ? Array(bytes.prefix(frameCount)) : frame) + changed
         return record
     }
 
@@ -182,55 +211,28 @@ final class ValueEncoder {
         return bytes
     }
 
-    private func value(ofFields fields: JSON, prefersDefaults: Bool = false) throws -> [UInt8] {
-        guard let newest else { preconditionFailure("fields need a schema") }
-        let version: Version = try version(newest)
-        let given: JSON = isStruct ? fields : fields["value"] ?? .null
-        let value: JSON = try converted(given, for: version)
-        var payload: [UInt8] = []
-        if let avro = version.avro {
-            payload = try avro.payload(
-                of: value, over: nil, ignoresUnknownNulls: true, prefersDefaults: prefersDefaults)
-        } else {
-            let message: [Int] = newest.type == .protobuf ? [0] : []
-            try newest.encode(
-                version.json?.withoutNulls(value) ?? value, message: message,
-                into: &payload)
-            try jsonDecoder?.check(payload)
-        }
-        return frame(of: newest) + payload
-    }
-
-    private func frame(of schema: CompiledSchema) -> [UInt8] {
-        guard hasFrames else { return [] }
-        return SchemaFrame(
-            .id(schema.registered.id ?? 0), message: schema.type == .protobuf ? [0] : []
-        ).bytes
-    }
-
-    /// Gives the times and decimals of Kafka Connect the form in which its converters store them.
-    private func converted(_ row: JSON, for version: Version) throws(DataError) -> JSON {
-        guard table.columns.unwraps else { return try version.converter.stored(row) ?? row }
-        return try version.converter.stored(.object([("after", row)]))?["after"] ?? row
+    private func append(fields: JSON, _ policy: WritePlan.Policy, to out: inout ByteBuffer)
+        throws(DataError)
+    {
+        out.append(unsafe frame.span.bytes)
+        let start: Int = out.count
+        try current?.append(tree: isStruct ? fields : fields["value"] ?? .null, policy, to: &out)
+        try jsonDecoder?.check(out.bytes.extracting(droppingFirst: start).array)
     }
 
     // MARK: Changed values
 
-    private func version(_ compiled: CompiledSchema) throws(DataError) -> Version {
+    private func version(_ compiled: CompiledSchema) throws(DataError) -> VersionEncoder {
         if let known = versions[compiled.registered.id ?? 0] { return known }
-        let version: Version = Version(
-            compiled: compiled, converter: KeyConverter(compiled.schema),
-            json: (compiled.schema as? JSONSchema).map(RowForms.init),
-            avro: try (compiled.schema as? AvroSchema).map { schema throws(DataError) in
-                try AvroRows(schema, unwraps: table.columns.unwraps)
-            })
+        let version: VersionEncoder = try VersionEncoder(
+            compiled, for: shape, isStruct: isStruct, unwraps: table.columns.unwraps)
         versions[compiled.registered.id ?? 0] = version
         return version
     }
 
     /// Returns the version by which readers decode a value, and the number of bytes before its payload.
     private func version(of bytes: [UInt8], header: [UInt8]?, at timestamp: Int64) throws -> (
-        Version, Int
+        VersionEncoder, Int
     ) {
         let supplier: SubjectSupplier = table.supplier(of: .value)
         let identifier: SchemaIdentifier?
@@ -253,21 +255,23 @@ final class ValueEncoder {
     }
 
     private func changing(
-        _ payload: ArraySlice<UInt8>, of own: Version, by patch: RowPatch, as target: Version,
+        _ old: [UInt8], of own: VersionEncoder, by row: borrowing Row, _ fields: JSON,
+        as target: VersionEncoder,
         isNewest: Bool
-    ) throws(DataError) -> [UInt8] {
-        if let avro = target.avro, let old = own.avro {
-            return try avro.payload(
-                of: converted(patch.fieldValue, for: target),
-                over: avro.row(from: payload, of: old),
-                ignoresUnknownNulls: isNewest)
+    ) throws -> [UInt8] {
+        if let plan = target.plan, let writer = own.plan {
+            var kept: Row = Row()
+            try target.split(old, writtenBy: writer, for: plan, into: &kept)
+            return try ByteBuffer.collect {
+                try target.append(
+                    row, over: kept, .init(ignoresUnknownNulls: isNewest), by: plan, to: &$0)
+            }
         }
         // Only the new values are checked against the columns, since others may be malformed already.
-        try jsonDecoder?.check(patch.fieldValue.bytes)
-        let old: [UInt8] = Array(payload)
-        let changed: [UInt8] = try patch.applied(toJSON: old, removesNulls: false)
+        try jsonDecoder?.check(fields.bytes)
+        let changed: [UInt8] = try shape.setting(row.members, in: old, removesNulls: false)
         guard let violation = violation(of: changed, in: target) else { return changed }
-        let short: [UInt8] = try patch.applied(toJSON: old, removesNulls: true)
+        let short: [UInt8] = try shape.setting(row.members, in: old, removesNulls: true)
         if self.violation(of: short, in: target) == nil { return short }
         // Nothing checks the producers of plain JSON, so a record may have violated its schema before.
         guard self.violation(of: old, in: own) != nil else {
@@ -278,7 +282,7 @@ final class ValueEncoder {
         return changed
     }
 
-    private func violation(of text: [UInt8], in version: Version) -> DataError? {
+    private func violation(of text: [UInt8], in version: VersionEncoder) -> DataError? {
         var writer: JSONWriter = JSONWriter()
         do { try version.compiled.decode(unsafe text.span.bytes, message: [], into: &writer) } catch
         { return error }

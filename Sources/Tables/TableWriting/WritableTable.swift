@@ -33,6 +33,8 @@ package protocol WritableTable {
     func destinations(of keys: [[JSON]]) throws -> (
         all: [[KeyPlacer.Destination]], warning: String?
     )
+    /// Returns how keys are serialized and placed, if that needs no lookup and their columns are scalars.
+    func keyPlan() throws -> (plan: KeyPlan, placer: KeyPlacer)?
     /// Returns where the current rows of such keys are.
     func positions(of keys: [[JSON]]) throws -> [[RowPosition]]
     /// Returns the rows at these positions, as far as the log or the lake table still has them.

@@ -52,7 +52,7 @@ package final class KeyConverter {
     }
 
     /// Whether the schema has a type that it rewrites.
-    var converts: Bool { root != nil }
+    package var converts: Bool { root != nil }
 
     /// Whether the schema has a time that is stored as text.
     package var hasTimeText: Bool { root?.has { $0 == .timeText } ?? false }

@@ -118,6 +118,11 @@ extension Row {
         bytes.bytes.extracting(cells[cell].name.range)
     }
 
+    /// Appends the name of a member as it is spelled, with the colon.
+    package func write(labelOf cell: Int, to out: inout ByteBuffer) {
+        out.append(bytes.bytes.extracting(cells[cell].label.range))
+    }
+
     /// Whether a member is null.
     package func isNull(_ cell: Int) -> Bool { self[cell].has("n", at: 0) }
 
@@ -131,6 +136,14 @@ extension Row {
             {
                 return cell
             }
+        }
+        return nil
+    }
+
+    /// Finds the last of the members that has the first of some names.
+    package func cell(namedAs names: borrowing Row) -> Int? {
+        for name in 0..<names.count {
+            if let cell = cell(named: names.name(of: name)) { return cell }
         }
         return nil
     }
@@ -160,7 +173,7 @@ extension Row {
         var isFirst: Bool = true
         for cell in 0..<count where has(cell) {
             if !exchange(&isFirst, with: false) { write(cells[cell].separator, or: ",", &out) }
-            out.append(bytes.bytes.extracting(cells[cell].label.range))
+            self.write(labelOf: cell, to: &out)
             out.append(self[cell])
         }
         write(margins?.tail, or: "}", &out)
@@ -183,6 +196,21 @@ extension Row {
         unsafe append(label: label.span.bytes, name: plain.span.bytes, value: value.span.bytes)
     }
 
+    /// The text of a member's value; nil removes the member, and a new one comes last.
+    package subscript(name: String) -> [UInt8]? {
+        get { cell(named: unsafe name.utf8Span.span.bytes).map { self[$0].array } }
+        set {
+            while let cell = cell(named: unsafe name.utf8Span.span.bytes) {
+                if let newValue { return set(cell, to: unsafe newValue.span.bytes) }
+                remove(cell)
+            }
+            if let newValue { append(name, newValue) }
+        }
+    }
+
+    /// The text of the object.
+    package var text: [UInt8] { ByteBuffer.collect { write(json: &$0) } }
+
     /// Builds the tree of a member.
     package func member(_ cell: Int) -> (name: String, value: JSON) {
         (name(of: cell).string, (try? JSON.read(self[cell].array, numbers: .exact)) ?? .null)
@@ -195,4 +223,13 @@ extension Row {
 extension JSON {
     /// Its text as a record has it.
     package var bytes: [UInt8] { Array(text(escaping: .minimal).utf8) }
+}
+
+extension ByteBuffer {
+    /// Returns the bytes that `body` appends to an empty buffer.
+    package static func collect(_ body: (inout ByteBuffer) throws -> Void) rethrows -> [UInt8] {
+        var buffer: ByteBuffer = ByteBuffer()
+        try body(&buffer)
+        return buffer.bytes.array
+    }
 }

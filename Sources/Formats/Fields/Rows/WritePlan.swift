@@ -145,9 +145,9 @@ package final class WritePlan {
             } else if !nullsFirst.has(cell) {
                 throw Self.noValue.inside(field: fields[cell].name)
             } else if prefersDefaults {
-                defaultsFirst.copy(cell, to: &out)
+                out.append(defaultsFirst[cell])
             } else {
-                nullsFirst.copy(cell, to: &out)
+                out.append(nullsFirst[cell])
             }
         }
     }
@@ -176,11 +176,25 @@ extension WritePlan {
     /// What happens where an object and its record have different fields.
     package struct Policy {
         /// Whether a member may name a field that the record lacks, provided that it is null.
-        package var ignoresUnknownNulls: Bool = true
+        let ignoresUnknownNulls: Bool
         /// Whether a field without a value has its default also if it can be null.
-        package var prefersDefaults: Bool = false
+        package let prefersDefaults: Bool
 
-        package init() {}
+        package init(ignoresUnknownNulls: Bool = true, prefersDefaults: Bool = false) {
+            (self.ignoresUnknownNulls, self.prefersDefaults) = (
+                ignoresUnknownNulls, prefersDefaults
+            )
+        }
+    }
+
+    /// Appends the payload of a schema that need not be a record; the records inside it are written as rows are.
+    package static func encode(
+        _ value: JSON, by schema: AvroSchema, _ policy: Policy, into out: inout ByteBuffer
+    )
+        throws(DataError)
+    {
+        try WritePlan(schema, outer: schema.root, after: nil, AvroEncoder(schema))
+            .write(value, as: schema.root, over: nil, policy, &out)
     }
 
     /// Sets fields by their names; a record among them keeps the other fields that it has in `old`.
@@ -236,11 +250,6 @@ extension WritePlan {
         }
         out.append(0 as UInt8)
     }
-}
-
-extension Row {
-    /// Appends a cell; a span of a class's property cannot be passed on.
-    fileprivate func copy(_ cell: Int, to out: inout ByteBuffer) { out.append(self[cell]) }
 }
 
 extension AvroSchema {

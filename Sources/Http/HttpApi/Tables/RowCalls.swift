@@ -27,26 +27,53 @@ enum RowCalls {
         ]
     }
 
-    private static func changes(in body: JSON) throws -> [RowChange] {
-        guard let items = body["rows"]?.items, items.count <= Delivery.maxRecords else {
-            throw ApiError(400, "rows must be a list of at most \(Delivery.maxRecords)")
+    /// Returns the changes of a call's body, whose rows stay where they are, and its other members.
+    private static func read(_ call: ApiCall, members known: [String]) throws -> (
+        changes: [RowChange], columns: [String]?, body: JSON
+    ) {
+        let text: [UInt8] = call.request.body
+        _ = try call.bodyText()
+        var scanner: JSONScanner = JSONScanner(unsafe text.span.bytes, maxDepth: JSON.maxDepth)
+        var members: [(String, JSON)] = []
+        var changes: Result<[RowChange], ApiError> = .failure(noRows)
+        var hasMore: Bool = scanner.enter("{")
+        while hasMore {
+            let range: Range<Int> = scanner.name()
+            let name: String = scanner.text(range)
+            if name == "rows" { changes = Self.changes(&scanner) }
+            members.append((name, name == "rows" ? .null : scanner.tree(.exact)))
+            hasMore = scanner.hasMore(before: "}")
         }
-        return try items.enumerated().map { index, json in
-            do throws(TableWriteError) { return try RowChange(json, number: index) } catch {
-                throw ApiError(400, "rows[\(index)]: \(error.message)")
-            }
+        // The whole tree tells what is wrong with a body that could not be scanned to its end.
+        let body: JSON = scanner.finish() && !members.isEmpty ? .object(members) : try call.body()
+        let columns: [String]? = try BodyValue(body).object(known)["columns"].given?.items().map {
+            try $0.text()
         }
+        return (try changes.get(), columns, body)
     }
 
-    private static func columns(in body: BodyValue) throws -> [String]? {
-        try body["columns"].given?.items().map { try $0.text() }
+    private static var noRows: ApiError {
+        ApiError(400, "rows must be a list of at most \(Delivery.maxRecords)")
+    }
+
+    private static func changes(_ scanner: inout JSONScanner) -> Result<[RowChange], ApiError> {
+        guard scanner.peek() == "[" else { return .failure(noRows) }
+        var changes: [RowChange] = []
+        var hasMore: Bool = scanner.enter("[")
+        while hasMore {
+            guard changes.count < Delivery.maxRecords else { return .failure(noRows) }
+            do throws(TableWriteError) {
+                changes.append(try RowChange(&scanner, number: changes.count))
+            } catch {
+                return .failure(ApiError(400, "rows[\(changes.count)]: \(error.message)"))
+            }
+            hasMore = scanner.hasMore(before: "]")
+        }
+        return .success(changes)
     }
 
     private static func write(_ call: ApiCall) throws -> HttpAnswer {
-        let body: JSON = try call.body()
-        let columns: [String]? = try columns(
-            in: BodyValue(body).object(["rows", "columns", "transaction"]))
-        let changes: [RowChange] = try changes(in: body)
+        let (changes, columns, body) = try read(call, members: ["rows", "columns", "transaction"])
         let text: String? = try body.field("transaction", "text", \.string)
         let transaction: ImportTransaction? = try text.map { try ImportTransaction($0, for: call) }
         let mark: String = columns.map(mark) ?? ""
@@ -71,7 +98,8 @@ enum RowCalls {
             of: changes, setting: columns, in: transaction, call)
         let entries: [Delivery.Entry] = try delivery.send()
         return try Producing.answer(
-            for: entries, in: delivery.transaction.map { $0.text + mark }, warning: delivery.warning
+            for: entries, in: delivery.transaction.map { $0.text + mark },
+            warning: delivery.warning, to: call
         )
     }
 
@@ -87,13 +115,12 @@ enum RowCalls {
     ///
     /// An updated record has the fields that the update did not set, so a topic with masks shows none.
     private static func preview(_ call: ApiCall) throws -> JSON {
-        let body: JSON = try call.body()
-        let columns: [String]? = try columns(in: BodyValue(body).object(["rows", "columns"]))
-        let changes: [RowChange] = try changes(in: body)
+        let (changes, columns, _) = try read(call, members: ["rows", "columns"])
         let writer: TableWriter = try TableWriter(
             of: ValueSubject.completedTable(for: call), setting: columns,
             readCell: FileColumn.value(ofText:in:))
-        let records: [ProducedRecord] = Array(try writer.records(for: changes).joined())
+        let list: RecordList = try writer.records(for: changes, in: call.request.body)
+        let records: [ProducedRecord] = list.items.map { list[$0] }
         let isShown: Bool = call.broker.masks(of: call.parameters[0]).isEmpty
         try call.hold(records.reduce(0) { $0 + 4 * $1.byteCount })
         return .object([

@@ -1,3 +1,4 @@
+import ClusterBroker
 import KafkaClient
 import KafkaProtocol
 import RecordText
@@ -14,8 +15,8 @@ struct RowDelivery {
     private(set) var transaction: ImportTransaction?
     /// Why a record may not replace the row of its key.
     private(set) var warning: String?
-    /// For each change, the outcomes of its records in its last attempt.
-    private var results: [[Delivery.Entry]]
+    /// The outcomes of the records in the last attempt of each change.
+    private var results: [Delivery.Entry] = []
     private let changes: [RowChange]
     private let columns: [String]?
     private let call: ApiCall
@@ -32,54 +33,52 @@ struct RowDelivery {
         self.columns = columns
         self.transaction = transaction
         self.call = call
-        results = changes.map { _ in [] }
     }
 
     /// Returns the outcome of each record; it throws only if nothing was written.
     mutating func send() throws -> [Delivery.Entry] {
         var open: [RowChange] = changes
         do { try send(&open) } catch {
-            guard results.joined().contains(where: \.outcome.mayBeWritten) else { throw error }
+            guard results.contains(where: \.outcome.mayBeWritten) else { throw error }
             let refusal: ClientError = .refused(
                 .invalidUpdateVersion, subject: "the change", message: ApiError(error).message)
-            for change in open where results[change.number].isEmpty {
-                results[change.number] = [
-                    Delivery.Entry(record: Self.empty, partition: -1, timestamp: -1, byteCount: 0)
-                ]
+            let lastTried: Int = results[results.count - 1].record.origin
+            results += open.filter { $0.number > lastTried }.map {
+                let none: RecordList.Item = .init(
+                    origin: $0.number, partition: nil, key: nil, value: nil)
+                return Delivery.Entry(record: none, partition: -1, timestamp: -1)
             }
-            for change in open {
-                for index in results[change.number].indices
-                where !results[change.number][index].outcome.mayBeWritten {
-                    results[change.number][index].outcome = .refused(refusal)
-                }
+            let numbers: Set<Int> = Set(open.map(\.number))
+            for index in results.indices
+            where numbers.contains(results[index].record.origin)
+                && !results[index].outcome.mayBeWritten
+            {
+                results[index].outcome = .refused(refusal)
             }
         }
-        return Array(results.joined())
+        return results
     }
-
-    private static var empty: ProducedRecord { ProducedRecord(key: nil, value: nil, headers: []) }
 
     private mutating func send(_ open: inout [RowChange]) throws {
         var limit: Int = open.count
         var lastProgress: Instant = .now()
         repeat {
             let chosen: [RowChange] = Array(open.prefix(limit))
-            do { try attempt(chosen) } catch let error as ApiError
+            let entries: [Delivery.Entry]
+            do { entries = try attempt(chosen) } catch let error as ApiError
                 where error.status == 413 && columns != nil && chosen.count > 1
             {
                 // A writer of a few columns cannot know how large the stored rows are.
                 limit = chosen.count / 2
                 continue
             }
-            let outdated: [RowChange] = chosen.filter {
-                results[$0.number].contains(where: \.outcome.isOutdated)
-            }
+            note(entries)
+            let failed: [Delivery.Entry] = entries.filter { $0.outcome.offset == nil }
+            let numbers: Set<Int> = Set(failed.filter(\.outcome.isOutdated).map(\.record.origin))
+            let outdated: [RowChange] = numbers.sorted().map { changes[$0] }
             open = outdated + open.dropFirst(chosen.count)
             if !open.isEmpty,
-                let failure = chosen.lazy.flatMap({ [results] in results[$0.number] }).first(
-                    where: {
-                        $0.outcome.error != nil && !$0.outcome.isOutdated
-                    })?.outcome.error
+                let failure = failed.first(where: { !$0.outcome.isOutdated })?.outcome.error
             {
                 // Further records would overtake the failed ones, which the caller may send again.
                 throw failure
@@ -87,6 +86,15 @@ struct RowDelivery {
             if outdated.count < chosen.count { lastProgress = .now() }
             if !outdated.isEmpty { try pause(since: lastProgress) }
         } while !open.isEmpty
+    }
+
+    /// Puts the outcomes of an attempt in the place of those that its changes had.
+    private mutating func note(_ entries: [Delivery.Entry]) {
+        guard !results.isEmpty else { return results = entries }
+        let repeated: Set<Int> = Set(entries.map(\.record.origin))
+        results = (results.filter { !repeated.contains($0.record.origin) } + entries).sorted {
+            $0.record.origin < $1.record.origin
+        }
     }
 
     /// Waits for a random time, so that writers of the same row take turns.
@@ -102,38 +110,30 @@ struct RowDelivery {
         Thread.sleep(milliseconds: Int.random(in: 0...min(100, 2 + Int(waitedMs) / 8)))
     }
 
-    private mutating func attempt(_ chosen: [RowChange]) throws {
+    private mutating func attempt(_ chosen: [RowChange]) throws -> [Delivery.Entry] {
         let heldBytes: Int = call.heldBytes
         defer { try? call.hold(heldBytes - call.heldBytes) }
         let table: any WritableTable = try ValueSubject.completedTable(for: call)
         let writer: TableWriter = try TableWriter(
             of: table, setting: columns, readCell: FileColumn.value(ofText:in:))
         let ends: [Offset] = try chosen.contains(where: writer.readsRow) ? table.stableEnds() : []
-        let records: [[ProducedRecord]] = try writer.records(for: chosen, currentBelow: ends)
+        let records: RecordList = try writer.records(
+            for: chosen, in: call.request.body, currentBelow: ends)
         warning = writer.warning ?? warning
         let leaders: TopicLeaders = try TopicLeaders(forWritingTo: table.name, by: call.client)
         let delivery: Delivery = Delivery(to: leaders, call)
-        for (change, own) in zip(chosen, records) {
-            for record in own {
-                // A partition that a rescaling has just added is checked from its start.
-                let end: Offset = ends.dropFirst(Int(record.partition ?? 0)).first ?? .zero
-                try delivery.add(record, readAt: writer.readsRow(for: change) ? end : nil)
-            }
+        try delivery.take(records) { [changes] record in
+            guard writer.readsRow(for: changes[record.origin]) else { return nil }
+            // A partition that a rescaling has just added is checked from its start.
+            return ends.dropFirst(Int(record.partition ?? 0)).first ?? .zero
         }
         try transaction?.send(delivery, to: leaders) ?? delivery.send()
         transaction = delivery.transaction
-        var entries: ArraySlice<Delivery.Entry> = delivery.entries[...]
-        for (change, own) in zip(chosen, records) {
-            results[change.number] = own.map { _ in
-                var entry: Delivery.Entry = entries.removeFirst()
-                entry.record = Self.empty
-                return entry
-            }
-        }
+        return delivery.entries
     }
 }
 
 extension Delivery.Outcome {
     fileprivate var isOutdated: Bool { error?.answeredCode == .invalidUpdateVersion }
-    fileprivate var mayBeWritten: Bool { if case .refused = self { false } else { true } }
+    var mayBeWritten: Bool { if case .refused = self { false } else { true } }
 }

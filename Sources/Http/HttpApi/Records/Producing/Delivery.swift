@@ -37,10 +37,9 @@ final class Delivery {
 
     /// A record to write, with its outcome so far.
     struct Entry {
-        var record: ProducedRecord
+        var record: RecordList.Item
         var partition: Int32
         let timestamp: Int64
-        let byteCount: Int
         /// If the record was made from a stored row: its key must have no record from this offset on.
         var readAt: Offset?
         var outcome: Outcome = .refused(
@@ -53,6 +52,7 @@ final class Delivery {
     private typealias Batch = ArraySlice<Int>
 
     private(set) var entries: [Entry] = []
+    private var records: RecordList = RecordList()
     var transaction: ImportTransaction?
     /// Why a record may not have replaced the row of its key.
     private(set) var warning: String?
@@ -85,17 +85,28 @@ final class Delivery {
     }
 
     /// Adds a record, or throws 404 if it names a partition that does not exist.
-    func add(_ record: ProducedRecord, readAt: Offset? = nil) throws {
-        let partition =
-            record.partition ?? record.key.map(leaders.partition(ofKey:)) ?? partitionWithoutKey
+    func add(_ record: ProducedRecord) throws {
+        try call.hold(4 * record.byteCount)
+        try add(
+            records.append(record), at: record.timestamp ?? Timestamp.now().rawValue, readAt: nil)
+    }
+
+    /// Takes all records of the call; `readAt` gives ``Entry/readAt``.
+    func take(_ list: consuming RecordList, readAt: (RecordList.Item) -> Offset?) throws {
+        records = list
+        try call.hold(4 * records.items.reduce(0) { $0 + $1.byteCount })
+        let now: Int64 = Timestamp.now().rawValue
+        entries.reserveCapacity(records.items.count)
+        for item in records.items { try add(item, at: now, readAt: readAt(item)) }
+    }
+
+    private func add(_ item: RecordList.Item, at timestamp: Int64, readAt: Offset?) throws {
+        let partition: Int32 =
+            item.partition ?? item.key.map { _ in leaders.partition(ofKey: records[item].key ?? [])
+            } ?? partitionWithoutKey
         try leaders.check(partition)
-        let size: Int = record.byteCount
-        try call.hold(4 * size)
         entries.append(
-            Entry(
-                record: record, partition: partition,
-                timestamp: record.timestamp ?? Timestamp.now().rawValue, byteCount: size,
-                readAt: readAt))
+            Entry(record: item, partition: partition, timestamp: timestamp, readAt: readAt))
     }
 
     /// The entries whose keys decide about their partitions.
@@ -121,7 +132,7 @@ final class Delivery {
         guard let hash else { return }
         for index in chosen {
             entries[index].partition = hash.partition(
-                of: entries[index].record.key ?? [], count: leaders.partitions.count)
+                of: records[entries[index].record].key ?? [], count: leaders.partitions.count)
         }
     }
 
@@ -138,15 +149,17 @@ final class Delivery {
         else { return }
         do {
             let placed = try TableReader(of: topic.name, RowQuery(), for: call).destinations(
-                ofKeysIn: chosen.map { entries[$0].record })
+                ofKeysIn: chosen.map { records[entries[$0].record] })
             warning = placed.warning
             for (index, destinations) in zip(chosen, placed.all)
             where destinations.allSatisfy({ leaders.partitions ~= $0.partition }) {
-                let copies: [ProducedRecord] = entries[index].record.copies(for: destinations)
-                entries[index].record = copies[0]
+                let copies: [ProducedRecord] = records[entries[index].record].copies(
+                    for: destinations)
+                entries[index].record = records.append(copies[0])
                 entries[index].partition = destinations[0].partition
                 for copy in copies.dropFirst() {
-                    try add(copy)
+                    try call.hold(4 * copy.byteCount)
+                    try add(records.append(copy), at: entries[index].timestamp, readAt: nil)
                     originals.append(index)
                 }
             }
@@ -187,7 +200,9 @@ final class Delivery {
         }
     }
 
-    private func size(of batch: Batch) -> Int { batch.reduce(0) { $0 + entries[$1].byteCount } }
+    private func size(of batch: Batch) -> Int {
+        batch.reduce(0) { $0 + entries[$1].record.byteCount }
+    }
 
     private func halves(of batch: Batch) -> [Batch] {
         [batch.prefix(batch.count / 2), batch.dropFirst(batch.count / 2)]
@@ -241,17 +256,15 @@ final class Delivery {
         var readAt: [Int32: Offset] = [:]
         for batch in batches {
             var builder = RecordBatchBuilder()
-            for entry in batch.map({ entries[$0] }) {
-                builder.append(
-                    timestamp: entry.timestamp, key: entry.record.key, value: entry.record.value,
-                    headers: entry.record.headers)
+            for index in batch {
+                records.append(entries[index].record, at: entries[index].timestamp, to: &builder)
             }
             let partition = entries[batch[batch.startIndex]].partition
             readAt[partition] = batch.compactMap { entries[$0].readAt }.min()
             transaction?.stamp(&builder.header, for: partition)
-            let built = builder.finish()
-            bytes.append(built.bytes)
-            parts.append((partition, built.count))
+            let start: Int = bytes.count
+            builder.finish(into: &bytes)
+            parts.append((partition, bytes.count - start))
         }
         var failure = ClientError.malformedAnswer(address: "the leader", api: .produce)
         var results: [Int32: Result<Offset?, ClientError>] = [:]

@@ -59,24 +59,41 @@ enum Producing {
             delivery.send()
         }
         return try answer(
-            for: delivery.entries, in: delivery.transaction?.text, warning: delivery.warning)
+            for: delivery.entries, in: delivery.transaction?.text, warning: delivery.warning,
+            to: call)
     }
 
     /// Answers with the outcome of each record, and with the text of their import if they have one.
-    static func answer(for entries: [Delivery.Entry], in transaction: String?, warning: String?)
+    ///
+    /// A caller that prefers a minimal answer (RFC 7240) gets the outcomes only if a record was not written.
+    static func answer(
+        for entries: [Delivery.Entry], in transaction: String?, warning: String?, to call: ApiCall
+    )
         throws -> HttpAnswer
     {
-        let results = entries.map(json)
         if let error = entries.first?.outcome.error,
-            results.allSatisfy({ $0["written"]?.boolean == false })
+            !entries.contains(where: \.outcome.mayBeWritten)
         {
             throw refusal(error, of: 0)
         }
-        let written = entries.count { $0.outcome.offset != nil }
-        var members: [(String, JSON)] = [("written", JSON(written)), ("records", .array(results))]
-        if let transaction { members.append(("transaction", .string(transaction))) }
-        if let warning { members.append(("warning", .string(warning))) }
-        return .json(.object(members), status: written == results.count ? 200 : 207)
+        let written: Int = entries.count { $0.outcome.offset != nil }
+        let isMinimal: Bool = call.request.headers.contains {
+            $0.name == "prefer" && $0.value == "return=minimal"
+        }
+        var text: [UInt8] = Array(#"{"written":\#(written)"#.utf8)
+        if written < entries.count || !isMinimal {
+            text += #","records":["#.utf8
+            for (index, entry) in entries.enumerated() {
+                if index > 0 { text.append(UInt8(ascii: ",")) }
+                append(entry, to: &text)
+            }
+            text.append(UInt8(ascii: "]"))
+        }
+        for case (let name, let value?) in [("transaction", transaction), ("warning", warning)] {
+            text += #","\#(name)":\#(JSON.string(value).text)"#.utf8
+        }
+        return HttpAnswer(
+            written == entries.count ? 200 : 207, type: "application/json", text + "}\n".utf8)
     }
 
     /// The body as one value; lines with records or with pages become an array.
@@ -132,13 +149,15 @@ enum Producing {
         return refusal
     }
 
-    private static func json(_ entry: Delivery.Entry) -> JSON {
-        let offset = entry.outcome.offset
-        let written: JSON = if case .unknown = entry.outcome { .null } else { .bool(offset != nil) }
-        return .object([
-            ("partition", JSON(entry.partition)),
-            ("offset", offset.map { JSON($0.rawValue) } ?? .null),
-            ("written", written), ("error", JSON(entry.outcome.error?.message)),
-        ])
+    private static func append(_ entry: Delivery.Entry, to text: inout [UInt8]) {
+        text += #"{"partition":"#.utf8
+        text += String(entry.partition).utf8
+        text += #","offset":"#.utf8
+        guard let error = entry.outcome.error else {
+            text += String(entry.outcome.offset?.rawValue ?? -1).utf8
+            return text += #","written":true,"error":null}"#.utf8
+        }
+        let written: String = entry.outcome.mayBeWritten ? "null" : "false"
+        text += #"null,"written":\#(written),"error":\#(JSON.string(error.message).text)}"#.utf8
     }
 }

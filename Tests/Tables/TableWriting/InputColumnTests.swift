@@ -7,7 +7,7 @@ import Testing
 
 @testable import TableWriting
 
-@Suite struct RowPatchTests {
+@Suite struct InputColumnTests {
     private static let schema: String = """
         {"type":"object","properties":{"n":{"type":"integer"},"user-id":{"type":"string"},"any":{},
         "ship":{"type":"object","properties":{"zip":{"type":"string"}}}}}
@@ -21,10 +21,9 @@ import Testing
             for: SchemaUse(.value, nil),
             schema: try SchemaType.json.parse(Self.schema, references: []))
         let members = try #require(try JSON.read(Array(row.utf8), numbers: .exact).members)
-        let shape = WrittenColumn(parts: table[.value], declared: nil) { _, _ in nil }
-        let patch = try RowPatch(members, in: shape)
+        let shape = InputColumn(parts: table[.value], declared: nil) { _, _ in nil }
         return String(
-            decoding: try patch.applied(toJSON: Array(text.utf8), removesNulls: removesNulls),
+            decoding: try shape.setting(members, in: Array(text.utf8), removesNulls: removesNulls),
             as: UTF8.self)
     }
 
