@@ -82,27 +82,25 @@ private struct Digest<Word: DigestWord> {
     /// The state after a first block.
     init(after block: [UInt8]) {
         self.init()
-        take(block[...])
+        Self.compress(Self.block(of: block, at: 0), into: &hash)
+        count = Self.blockSize
     }
 
     /// The hash of all blocks so far and this message.
     func finished(by message: [UInt8]) -> [UInt8] {
-        var digest = self
-        var rest = message[...]
-        while rest.count >= Self.blockSize {
-            digest.take(rest.prefix(Self.blockSize))
-            rest = rest.dropFirst(Self.blockSize)
+        var hash: Hash = hash
+        // A one, zeros, and two words with the length in bits follow the message.
+        let blockCount: Int = (message.count + 2 * Self.wordSize) / Self.blockSize + 1
+        let bits: UInt64 = UInt64(count + message.count) * 8
+        for number in 0..<blockCount {
+            var block: InlineArray<16, Word> = Self.block(of: message, at: number * Self.blockSize)
+            if number == blockCount - 1 {
+                block[14] = Word(truncatingIfNeeded: bits >> Word.bitWidth)
+                block[15] = Word(truncatingIfNeeded: bits)
+            }
+            Self.compress(block, into: &hash)
         }
-        // A one, zeros, and the length in bits.
-        let bits = UInt64(digest.count + rest.count) * 8
-        var end = Array(rest) + [0x80]
-        let free = Self.blockSize - end.count
-        let fitsLength = free >= 2 * Self.wordSize
-        end += Array(repeating: 0, count: free - 8 + (fitsLength ? 0 : Self.blockSize))
-        end += (0..<8).map { UInt8(truncatingIfNeeded: bits >> (56 - 8 * $0)) }
-        digest.take(end.prefix(Self.blockSize))
-        if end.count > Self.blockSize { digest.take(end.dropFirst(Self.blockSize)) }
-        return Self.bytes(of: digest.hash)
+        return Self.bytes(of: hash)
     }
 
     /// The same for a message that is itself a hash.
@@ -116,14 +114,14 @@ private struct Digest<Word: DigestWord> {
         return hash
     }
 
-    private mutating func take(_ bytes: ArraySlice<UInt8>) {
+    /// The block that begins at a position of a message, behind which come a one and zeros.
+    private static func block(of message: [UInt8], at start: Int) -> InlineArray<16, Word> {
         var block = InlineArray<16, Word>(repeating: 0)
-        for (index, byte) in bytes.enumerated() {
-            let place = index / Self.wordSize
-            block[place] = block[place] << 8 | Word(truncatingIfNeeded: byte)
+        for index in stride(from: start, to: min(start + blockSize, message.count + 1), by: 1) {
+            let byte: Word = Word(truncatingIfNeeded: index < message.count ? message[index] : 0x80)
+            block[(index - start) / wordSize] |= byte << (Word.bitWidth - 8 - 8 * (index % wordSize))
         }
-        Self.compress(block, into: &hash)
-        count += Self.blockSize
+        return block
     }
 
     private static func compress(_ block: InlineArray<16, Word>, into hash: inout Hash) {
