@@ -7,11 +7,11 @@ package import SchemaCore
 /// Keys of one identity and one form have the same bytes, so any hash sends them to the same partition.
 package struct KeyForm: Equatable, Sendable {
     /// Empty if keys name no schema of a registry.
-    package let frame: [UInt8]
+    package private(set) var frame: [UInt8]
     /// Whether a header has the frame, so that it is no part of the key.
-    package let isInHeader: Bool
+    package private(set) var isInHeader: Bool
     /// The JSON of a key whose values are `""` or `0`; empty if keys are no JSON.
-    let pattern: [UInt8]
+    private(set) var pattern: [UInt8]
 
     /// The form of keys that are only bytes.
     package static let bytes: KeyForm = KeyForm(frame: [])
@@ -25,12 +25,24 @@ package struct KeyForm: Equatable, Sendable {
 
     /// The form of a key in JSON.
     init(like text: RawSpan, frame: [UInt8] = [], isInHeader: Bool = false) {
+        self = .bytes
+        become(like: text, frame: frame, isInHeader: isInHeader)
+    }
+
+    /// Takes the form of a key in JSON, and keeps the memory of its pattern.
+    mutating func become(like text: RawSpan, frame: [UInt8] = [], isInHeader: Bool = false) {
         self.frame = frame
         self.isInHeader = isInHeader
-        let whole: [UInt8] = text.array
-        pattern = Self.replace(Self.members(of: text), in: whole) {
-            Array((whole[$0.value.lowerBound] == UInt8(ascii: "\"") ? #""""# : "0").utf8)
+        pattern.removeAll(keepingCapacity: true)
+        var start: Int = 0
+        Self.forEachMember(of: text) { _, value in
+            guard !value.isEmpty else { return }
+            let isString: Bool = text.has("\"", at: value.lowerBound)
+            pattern.append(copying: text.extracting(start..<value.lowerBound + (isString ? 1 : 0)))
+            pattern.append(UInt8(ascii: isString ? "\"" : "0"))
+            start = value.upperBound
         }
+        pattern.append(copying: text.extracting(droppingFirst: start))
     }
 
     package var isJSON: Bool { !pattern.isEmpty }
@@ -51,16 +63,12 @@ package struct KeyForm: Equatable, Sendable {
     ///
     /// With `escapesText`, characters outside ASCII are escaped, as Python does.
     package func text(of key: JSON, escapesText: Bool) -> [UInt8]? {
-        let members: [Member] = unsafe Self.members(of: pattern.span.bytes)
+        let names: [String?] = names
         let given: [(name: String?, value: JSON)] = key.members?.map { ($0, $1) } ?? [(nil, key)]
-        guard
-            given.allSatisfy({ name, value in
-                value == .null || members.contains { $0.name == name }
-            })
-        else { return nil }
+        guard given.allSatisfy({ names.contains($0.name) || $0.value == .null }) else { return nil }
         let hasBlanks: Bool = isLikePython
-        return Self.replace(members, in: pattern) { member in
-            let value: JSON = given.first { $0.name == member.name }?.value ?? .null
+        let values: [[UInt8]] = names.map { name in
+            let value: JSON = given.first { $0.name == name }?.value ?? .null
             let text: String = hasBlanks ? Self.textWithBlanks(of: value) : value.text
             guard escapesText else { return Array(text.utf8) }
             return text.utf16.flatMap { unit -> [UInt8] in
@@ -69,7 +77,11 @@ package struct KeyForm: Equatable, Sendable {
                     : Array(("\\u" + String(Int(unit) | 0x10000, radix: 16).dropFirst()).utf8)
             }
         }
+        return Array(zip(literals, values + [[]]).flatMap(+).dropFirst(frame.count))
     }
+
+    /// The name of each value of a key; nil for a value that is the whole payload.
+    var names: [String?] { isJSON ? unsafe Self.members(of: pattern.span.bytes).map(\.name) : [] }
 
     /// The bytes before, between and behind the values of a key; only the frame if keys are no JSON.
     var literals: [[UInt8]] {
@@ -93,12 +105,7 @@ package struct KeyForm: Equatable, Sendable {
     }
 
     /// Whether the keys of both forms have the same members, in any order.
-    func hasMembers(of other: KeyForm) -> Bool {
-        let (own, others) = unsafe (
-            Self.members(of: pattern.span.bytes), Self.members(of: other.pattern.span.bytes)
-        )
-        return Set(own.map(\.name)) == Set(others.map(\.name))
-    }
+    func hasMembers(of other: KeyForm) -> Bool { Set(names) == Set(other.names) }
 
     private static func textWithBlanks(of value: JSON) -> String {
         switch value {
@@ -113,34 +120,27 @@ package struct KeyForm: Equatable, Sendable {
     private typealias Member = (name: String?, value: Range<Int>)
 
     private static func members(of text: RawSpan) -> [Member] {
-        let payload: Range<Int> =
-            ConnectSchema.split(text, expecting: nil)?.payload ?? 0..<text.byteCount
-        var scanner: JSONScanner = JSONScanner(text)
-        scanner.position = payload.lowerBound
-        guard scanner.peek() == "{" else { return [(nil, payload)] }
-        guard scanner.enter("{") else { return [] }
         var members: [Member] = []
-        repeat {
-            let name: Range<Int> = scanner.name()
+        forEachMember(of: text) { name, value in
+            guard let name else { return members.append((nil, value)) }
             let spelling: String = text.extracting(name).string
             let unescaped: String? =
                 spelling.utf8.contains(UInt8(ascii: "\\"))
                 ? JSON(reading: Array("\"\(spelling)\"".utf8))?.string : nil
-            members.append((unescaped ?? spelling, scanner.value()))
-        } while scanner.hasMore(before: "}")
+            members.append((unescaped ?? spelling, value))
+        }
         return members
     }
 
-    private static func replace(_ members: [Member], in text: [UInt8], by new: (Member) -> [UInt8])
-        -> [UInt8]
-    {
-        var result: [UInt8] = []
-        var start: Int = 0
-        for member in members where !member.value.isEmpty {
-            result += text[start..<member.value.lowerBound]
-            result += new(member)
-            start = member.value.upperBound
-        }
-        return result + text[start...]
+    private static func forEachMember(
+        of text: RawSpan, _ body: (_ name: Range<Int>?, _ value: Range<Int>) -> Void
+    ) {
+        let payload: Range<Int> =
+            ConnectSchema.split(text, expecting: nil)?.payload ?? 0..<text.byteCount
+        var scanner: JSONScanner = JSONScanner(text)
+        scanner.position = payload.lowerBound
+        guard scanner.peek() == "{" else { return body(nil, payload) }
+        guard scanner.enter("{") else { return }
+        repeat { body(scanner.name(), scanner.value()) } while scanner.hasMore(before: "}")
     }
 }

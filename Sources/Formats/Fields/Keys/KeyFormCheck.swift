@@ -24,6 +24,10 @@ package final class KeyFormCheck {
     private lazy var keys: TopicKeys = TopicKeys(supplier())
     /// The bytes before, between and behind the values of a key; empty if every key needs decoding.
     private let literals: [[UInt8]]
+    /// For each field of the key, the names that it has had.
+    private let names: [[String]]
+    /// The kind of each value's column.
+    private let kinds: [Column.Kind?]
 
     private static let header: [UInt8] = Array(RecordPart.key.header.utf8)
     /// A refusal quotes only so much of a key.
@@ -38,10 +42,14 @@ package final class KeyFormCheck {
         self.column = column
         self.showsKeys = showsKeys
         self.supplier = supplier
-        literals =
-            stored.form.flatMap { form in
-                form.isInHeader || form.isJSON && column?.hasSpellings == true ? nil : form.literals
-            } ?? []
+        literals = stored.form.flatMap { $0.isInHeader ? nil : $0.literals } ?? []
+        names =
+            column?.kind == .record
+            ? column?.parts.filter { $0.kind != .extra }.map(\.sourceNames) ?? [] : []
+        kinds = (stored.form?.names ?? []).map { name in
+            guard let name else { return column?.kind }
+            return column?.parts.first { $0.sourceNames.contains(name) }?.kind
+        }
     }
 
     /// Throws only what the supplier throws.
@@ -111,12 +119,6 @@ package final class KeyFormCheck {
         return advice(spelling(of: .object([(names[0], member)]), as: column, in: known), in: known)
     }
 
-    /// For each field of the key, the names that it has had.
-    private var names: [[String]] {
-        column?.kind == .record
-            ? column?.parts.filter { $0.kind != .extra }.map(\.sourceNames) ?? [] : []
-    }
-
     private var refusal: String {
         "The key is not written like the table's other keys, so its row could be doubled."
     }
@@ -148,12 +150,14 @@ package final class KeyFormCheck {
         return advice + " Serialize it with the schema with \(identifier), which must be \(place)."
     }
 
-    /// Tells without decoding whether a key has the stored form, and only values that have one spelling.
+    /// Tells without decoding whether a key has the stored form, and only plain values in the usual spelling.
     private func isPlain(_ key: RawSpan) -> Bool {
         var end: Int = 0
         for (index, literal) in literals.enumerated() {
             if index > 0 {
-                guard let next = Self.end(ofPlainValueAt: end, in: key) else { return false }
+                guard let next = key.endOfPlainValue(at: end),
+                    KeySpelling.isUsual(key.extracting(end..<next), as: kinds[index - 1])
+                else { return false }
                 end = next
             }
             guard end + literal.count <= key.byteCount,
@@ -162,18 +166,5 @@ package final class KeyFormCheck {
             end += literal.count
         }
         return !literals.isEmpty && (end == key.byteCount || stored.form?.isJSON == false)
-    }
-
-    /// Finds the end of a natural number, or of a string of printable ASCII without an escape.
-    private static func end(ofPlainValueAt start: Int, in key: RawSpan) -> Int? {
-        guard key.has("\"", at: start) else {
-            let end: Int = key.endOfDigits(from: start)
-            return end == start + 1 || end > start && !key.has("0", at: start) ? end : nil
-        }
-        var end: Int = start + 1
-        while 0x20..<0x7f ~= key[at: end], !key.has("\"", at: end), !key.has("\\", at: end) {
-            end += 1
-        }
-        return key.has("\"", at: end) ? end + 1 : nil
     }
 }

@@ -30,8 +30,8 @@ package final class KeyIdentity {
     private let shape: Shape?
     /// Whether no two payloads have one identity, unless one of them has a padded varint.
     package let isExact: Bool
-    /// Whether the printed text of a key is its identity, unless that has an escape or a null.
-    private let printsInOrder: Bool
+    /// Whether the schema changes nothing about a printed key: its fields are flat, have their first names, and imply null.
+    private let printsPlainly: Bool
     private var writer: JSONWriter = JSONWriter()
 
     package init(_ schema: any Schema, message: [Int], lineage: Lineage?) throws(SchemaError) {
@@ -40,7 +40,7 @@ package final class KeyIdentity {
         route = Route(schema, frame: .init(.id(0), message: message), bytes: [])
         isExact = (schema as? AvroSchema).map { Self.isExact($0.root, in: $0.types) } ?? false
         guard mapped.format != .json else {
-            printsInOrder = false
+            printsPlainly = true
             typeName = try versions[0].recordName(message: []) ?? ""
             shape = nil
             return
@@ -51,10 +51,9 @@ package final class KeyIdentity {
             of: type, in: mapped, Lineage(versions: versions, own: versions.count - 1))
         typeName = root.kind == .record ? (earlier.oldest?.field ?? root).label : ""
         let shape: Shape = try Self.shape(of: root, in: mapped, earlier)
-        let names: [[UInt8]] = root.parts.map { Array($0.name.utf8) }
         self.shape = shape
-        printsInOrder =
-            isExact && zip(names, names.dropFirst()).allSatisfy { $0.lexicographicallyPrecedes($1) }
+        printsPlainly =
+            mapped.format == .avro
             && root.parts.allSatisfy { part in
                 let own: Shape? = shape.fields[part.name]
                 return part.parts.isEmpty && own?.firstName == part.name && own?.implied == "null"
@@ -92,42 +91,84 @@ package final class KeyIdentity {
         return route.schema is AvroSchema && shape.map(isFlat) == true
     }
 
-    /// Returns the identity of a key's payload.
-    package func bytes(of payload: RawSpan) throws(DataError) -> [UInt8] {
-        if shape != nil {
-            writer.removeAll()
-            writer.room = SchemaLimits.decodedSize
-            try route.print(payload, into: &writer)
-            if printsInOrder, let text = Self.plainText(of: writer) { return text }
-        }
-        guard let json = shape == nil ? Self.json(payload) : Self.json(printedBy: writer) else {
-            throw DataError("the key is not JSON")
-        }
-        return Array(Self.canonical(json, shape).text.utf8)
+    /// Appends the identity of a key's payload; an ordinary one allocates nothing.
+    package func append(_ payload: RawSpan, to identity: inout [UInt8]) throws(DataError) {
+        guard shape != nil else { return try append(text: payload, to: &identity) }
+        writer.removeAll()
+        writer.room = SchemaLimits.decodedSize
+        try route.print(payload, into: &writer)
+        try append(printedBy: writer, to: &identity)
+    }
+
+    private func append(printedBy writer: borrowing JSONWriter, to identity: inout [UInt8])
+        throws(DataError)
+    {
+        try append(text: writer.bytes, to: &identity)
+    }
+
+    private func append(text: RawSpan, to identity: inout [UInt8]) throws(DataError) {
+        if printsPlainly, Self.append(plain: text, to: &identity) { return }
+        guard let json = Self.json(text) else { throw DataError("the key is not JSON") }
+        identity += Self.canonical(json, shape).text.utf8
     }
 
     /// Returns the identity of a key without a frame; nil unless it is a JSON object.
     ///
     /// Connect's JSON stands for its payload, and for its characters if that is a string.
     package static func bytes(ofJSON key: RawSpan) -> [UInt8]? {
-        var scanner = JSONScanner(key)
-        guard scanner.peek() == "{" else { return nil }
-        let payload = ConnectSchema.split(key, expecting: nil)?.payload ?? 0..<key.byteCount
-        return json(key.extracting(payload)).map {
-            Array(($0.string ?? canonical($0, nil).text).utf8)
-        }
+        var identity: [UInt8] = []
+        return append(json: key, to: &identity) ? identity : nil
     }
 
-    /// Nil unless the JSON has only printable ASCII, no escape, and no member that is null.
-    private static func plainText(of writer: borrowing JSONWriter) -> [UInt8]? {
-        let text: RawSpan = writer.bytes
-        for index in 0..<text.byteCount {
-            let byte: UInt8 = text[at: index]
-            guard byte >= 0x20, byte < 0x7f, byte != UInt8(ascii: "\\"),
-                byte != UInt8(ascii: ":") || text[at: index + 1] != UInt8(ascii: "n")
-            else { return nil }
+    /// Appends what ``bytes(ofJSON:)`` gives, and returns whether there is any.
+    static func append(json key: RawSpan, to identity: inout [UInt8]) -> Bool {
+        var scanner = JSONScanner(key)
+        guard scanner.peek() == "{" else { return false }
+        let payload = ConnectSchema.split(key, expecting: nil)?.payload ?? 0..<key.byteCount
+        let text: RawSpan = key.extracting(payload)
+        if !text.has("\"", at: 0), append(plain: text, to: &identity) { return true }
+        guard let json = json(text) else { return false }
+        identity += (json.string ?? canonical(json, nil).text).utf8
+        return true
+    }
+
+    /// Does what `canonical` does without a tree, for a plain value or an object with a few of them; false for other texts.
+    private static func append(plain text: RawSpan, to identity: inout [UInt8]) -> Bool {
+        if text.endOfPlainValue(at: 0) == text.byteCount {
+            identity.append(copying: text)
+            return true
         }
-        return text.array
+        var members: InlineArray<8, (name: Range<Int>, value: Range<Int>)> = InlineArray(
+            repeating: (0..<0, 0..<0))
+        var count: Int = 0
+        var scanner: JSONScanner = JSONScanner(text)
+        guard text.has("{", at: 0), scanner.enter("{") else { return false }
+        repeat {
+            let (name, value): (Range<Int>, Range<Int>) = (scanner.name(), scanner.value())
+            guard scanner.failure == nil, count < members.count,
+                text.endOfPlainValue(at: name.lowerBound - 1) == name.upperBound + 1,
+                text.endOfPlainValue(at: value.lowerBound) == value.upperBound
+            else { return false }
+            var index: Int = count
+            while index > 0, !text.sorts(members[index - 1].name, before: name) {
+                guard text.sorts(name, before: members[index - 1].name) else { return false }
+                members[index] = members[index - 1]
+                index -= 1
+            }
+            members[index] = (name, value)
+            count += 1
+        } while scanner.hasMore(before: "}")
+        guard scanner.finish() else { return false }
+        identity.append(UInt8(ascii: "{"))
+        for index in 0..<count {
+            let (name, value): (Range<Int>, Range<Int>) = members[index]
+            if index > 0 { identity.append(UInt8(ascii: ",")) }
+            identity.append(copying: text.extracting(name.lowerBound - 1..<name.upperBound + 1))
+            identity.append(UInt8(ascii: ":"))
+            identity.append(copying: text.extracting(value))
+        }
+        identity.append(UInt8(ascii: "}"))
+        return true
     }
 
     private static func json(_ text: RawSpan) -> JSON? {
@@ -188,5 +229,22 @@ package final class KeyIdentity {
         _ = try? unsafe AvroFragments(schema).decode(
             type, atFrontOf: payload.span.bytes, limit: SchemaLimits.decodedSize, into: &writer)
         return json(printedBy: writer) ?? .null
+    }
+}
+
+extension RawSpan {
+    /// Finds the end of a value that JSON spells in one way: a natural number, or a string of printable ASCII without an escape.
+    func endOfPlainValue(at start: Int) -> Int? {
+        guard has("\"", at: start) else {
+            let end: Int = endOfDigits(from: start)
+            return end == start + 1 || end > start && !has("0", at: start) ? end : nil
+        }
+        var end: Int = start + 1
+        while 0x20..<0x7f ~= self[at: end], !has("\"", at: end), !has("\\", at: end) { end += 1 }
+        return has("\"", at: end) ? end + 1 : nil
+    }
+
+    fileprivate func sorts(_ first: Range<Int>, before second: Range<Int>) -> Bool {
+        unsafe withUnsafeBytes { unsafe $0[first].lexicographicallyPrecedes($0[second]) }
     }
 }

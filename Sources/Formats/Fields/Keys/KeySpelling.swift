@@ -49,6 +49,24 @@ package struct KeySpelling: Equatable, Sendable {
         if end > 19 { decimalMark = text.extracting(19..<20).string }
     }
 
+    /// Tells without allocating that ``usual`` leaves a plain value as it is; it may miss some.
+    static func isUsual(_ value: RawSpan, as kind: Column.Kind?) -> Bool {
+        let zone: Int = value.byteCount - 2
+        switch kind {
+        case .date: return value.byteCount == 12
+        case .double: return false
+        case .timestamptz:
+            // The positions count the quotation mark, and a leap second is written as the next one.
+            guard value.has("T", at: 11), value.has(":", at: 17), !value.has("6", at: 18),
+                value.has("Z", at: zone)
+            else { return false }
+            return zone == 20
+                || value.has(".", at: 20) && value.endOfDigits(from: 21) == zone && zone <= 30
+                    && zone % 3 == 0 && !value.extracting(zone - 3..<zone).spells("000")
+        default: return true
+        }
+    }
+
     /// Nil if the text is no time, or if this spelling cannot hold it.
     fileprivate func time(_ text: String, isDate: Bool) -> String? {
         let bytes: [UInt8] = Array(text.utf8)

@@ -23,6 +23,10 @@ package final class TopicKeys {
     /// The name of the struct in Connect's JSON that a key without a name equals; the first that is met sets it.
     package var firstName: String?
 
+    /// The last identity and the last form in JSON, whose memory the next key takes unless a caller has kept them.
+    private var bytes: [UInt8] = []
+    private var jsonForm: KeyForm = .bytes
+
     package init(_ supplier: any SchemaSupplier) {
         self.supplier = supplier
         reader = FieldReader([], of: .key, supplier: supplier)
@@ -55,6 +59,12 @@ package final class TopicKeys {
         return unsafe rowKey(of: key.span.bytes, identity)
     }
 
+    /// Tells without decoding that a key ``isExact`` under the last one's frame, unless it is only bytes; it may miss some.
+    package func isExactLikeLast(_ key: RawSpan, in record: borrowing Record) -> Bool {
+        guard isExact, record.headerCount == 0, reader.router.route?.begins(key) == true else { return false }
+        return !KeyIdentity.mayBePadded(key.extracting(droppingFirst: reader.router.payload.lowerBound))
+    }
+
     /// Returns nil for a key that is only bytes, and throws only what the supplier throws.
     package func identity(of key: RawSpan, in record: borrowing Record) throws -> [UInt8]? {
         guard key[at: 0] == 0 || record.headerCount > 0 else {
@@ -73,13 +83,15 @@ package final class TopicKeys {
     private func identity(of key: RawSpan, _ outcome: FieldReader.Outcome) throws -> [UInt8]? {
         form = .bytes
         isExact = false
+        bytes.removeAll(keepingCapacity: true)
         guard case .decoded = outcome, let route = reader.router.route, let frame = route.frame
         else {
             try connect.find(key, header: nil)
             converter = connect.route?.converter
-            let identity: [UInt8]? = KeyIdentity.bytes(ofJSON: key)
-            if identity != nil { form = KeyForm(like: key) }
-            return identity
+            guard KeyIdentity.append(json: key, to: &bytes) else { return nil }
+            jsonForm.become(like: key)
+            form = jsonForm
+            return bytes
         }
         if route.identity == nil {
             let lineage = try supplier.lineage(of: frame.identifier, recordName: route.name)
@@ -88,24 +100,17 @@ package final class TopicKeys {
             route.converter = KeyConverter(route.schema, message: frame.message, lineage: lineage)
         }
         converter = route.converter
-        guard case let identity?? = route.identity,
-            let bytes = try? identity.bytes(of: key.extracting(reader.router.payload))
-        else { return nil }
+        guard case let identity?? = route.identity else { return nil }
+        let payload: RawSpan = key.extracting(reader.router.payload)
+        bytes += identity.typeName.utf8
+        bytes.append(0)
+        do { try identity.append(payload, to: &bytes) } catch { return nil }
         let isInHeader: Bool = reader.router.payload.lowerBound == 0
-        form =
-            route.isJSON
-            ? KeyForm(
-                like: key.extracting(reader.router.payload), frame: route.bytes,
-                isInHeader: isInHeader)
-            : KeyForm(frame: route.bytes, isInHeader: isInHeader)
+        if route.isJSON { jsonForm.become(like: payload, frame: route.bytes, isInHeader: isInHeader) }
+        form = route.isJSON ? jsonForm : KeyForm(frame: route.bytes, isInHeader: isInHeader)
         isExact =
             identity.isExact && !isInHeader && converter?.converts != true
-            && !KeyIdentity.mayBePadded(key.extracting(reader.router.payload))
-        var whole: [UInt8] = []
-        whole.reserveCapacity(identity.typeName.utf8.count + 1 + bytes.count)
-        whole += identity.typeName.utf8
-        whole.append(0)
-        whole += bytes
-        return whole
+            && !KeyIdentity.mayBePadded(payload)
+        return bytes
     }
 }

@@ -10,7 +10,9 @@ import Testing
         let versions = try texts.map { try type.parse($0, references: []) }
         let keys = try KeyIdentity(
             versions[version], message: [0], lineage: Lineage(versions: versions, own: version))
-        return String(decoding: try unsafe keys.bytes(of: payload.span.bytes), as: UTF8.self)
+        var identity: [UInt8] = []
+        try unsafe keys.append(payload.span.bytes, to: &identity)
+        return String(decoding: identity, as: UTF8.self)
     }
 
     @Test(
@@ -62,6 +64,18 @@ import Testing
         #expect(identity.isExact == isExact)
     }
 
+    @Test func `an ordinary key in JSON has the identity that a tree gives it`() {
+        let members = [#""a":1"#, #""a":"1""#, #""": 0"#, #""a!":"/""#, #""B" :"~""#, #""é":2"#, #""c":-0"#]
+        for first in members {
+            for second in members {
+                // A blank in front takes it past the shortcut.
+                let key = Array("{\(first), \(second)}".utf8)
+                let found = [key, [0x20] + key].map { unsafe KeyIdentity.bytes(ofJSON: $0.span.bytes) }
+                #expect(found[0] == found[1])
+            }
+        }
+    }
+
     @Test(arguments: [(0, [8, 1]), (1, [8, 1]), (1, [16, 0, 8, 1])] as [(Int, [UInt8])])
     func `a field of Protobuf may be renamed and widened, and a zero is left out`(
         version: Int, payload: [UInt8]
@@ -75,6 +89,9 @@ import Testing
     @Test(
         arguments: [
             (#" { "b": [null], "c": null, "a": "\u0041" }"#, #"{"a":"A","b":[null]}"#),
+            (#"{"b": "x y", "ab": 0, "a": 123456789012345678901234567890}"#, #"{"a":123456789012345678901234567890,"ab":0,"b":"x y"}"#),
+            (#"{"a":1,"b":null}"#, #"{"a":1}"#), (#"{"a":1} x"#, nil), (#"{"a":01}"#, nil),
+            (#"{"schema":{"type":"string"},"payload":"a"}"#, "a"),
             (#"{"schema":{"type":"int32"},"payload":7}"#, "7"), ("7", nil), ("{id}", nil),
         ] as [(String, String?)])
     func `only a JSON object has an identity without a schema`(key: String, wanted: String?) {
