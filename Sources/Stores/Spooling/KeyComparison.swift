@@ -64,7 +64,10 @@ import LogEngine
 
     /// Adds facts about a key.
     @inlinable package func note(_ facts: Facts, of key: KeyHash) throws(SpoolError) {
-        if entries[key]?.add(later: facts) == nil { entries[key] = facts }
+        if var earlier = entries.updateValue(facts, forKey: key) {
+            earlier.add(later: facts)
+            entries[key] = earlier
+        }
         if entries.count > maxKeys { try spill() }
     }
 

@@ -32,6 +32,9 @@ import Syscalls
 /// One pass brings the last offset of each key into a `KeyComparison`, first from the upsert table and then from the log.
 /// These offsets, the *winners*, are then grouped by *stretches* of the log, so that a page needs only one group in memory.
 /// Both go to the disk when they are large. Each request of the reader does a slice of the work, under its own quotas.
+///
+/// While all keys of the log have one frame with one encoding for each value, their bytes stand for their identities, and they are
+/// not decoded. At the first key with another identity, the pass begins again.
 final class CurrentOffsets: CachedScan {
     /// The last record of a key.
     private struct Last: SpooledFacts {
@@ -63,6 +66,9 @@ final class CurrentOffsets: CachedScan {
     /// Nil when the winners are known.
     private var lasts: KeyComparison<Last>?
     private var firstName: String?
+    /// Whether keys are compared by their bytes, and the one frame that they have had.
+    private var comparesBytes: Bool = true
+    private var exactFrame: [UInt8]?
     private var winners: NumberSpillBuckets
     /// The first offset of each stretch, and the number of records in the last one.
     private var starts: [Int64]
@@ -79,10 +85,12 @@ final class CurrentOffsets: CachedScan {
         self.range = range
         next = range.lowerBound
         starts = [range.lowerBound.rawValue]
-        lasts = KeyComparison(
-            maxKeys: source.comparisonBytes / KeyComparison<Last>.keyBytes,
-            source.newSpool())
+        lasts = Self.newComparison(source)
         winners = NumberSpillBuckets(source.newSpool())
+    }
+
+    private static func newComparison(_ source: any TableSource) -> KeyComparison<Last> {
+        KeyComparison(maxKeys: source.comparisonBytes / KeyComparison<Last>.keyBytes, source.newSpool())
     }
 
     var byteCount: Int {
@@ -104,6 +112,14 @@ final class CurrentOffsets: CachedScan {
             if recordCount >= Self.stretchRecords, next.rawValue > starts[starts.count - 1] {
                 starts.append(next.rawValue)
                 recordCount = 0
+            }
+            if next < logStart { comparesBytes = false }
+            guard comparesBytes || exactFrame == nil else {
+                (next, starts, recordCount) = (range.lowerBound, [range.lowerBound.rawValue], 0)
+                exactFrame = nil
+                self.lasts = Self.newComparison(table.source)
+                winners = NumberSpillBuckets(table.source.newSpool())
+                return false
             }
             next =
                 next < logStart
@@ -160,12 +176,24 @@ final class CurrentOffsets: CachedScan {
     }
 
     /// Nothing replaces a record without a key.
-    private func note(_ rowKey: [UInt8]?, at offset: Int64, isTombstone: Bool) throws {
+    private func note(_ rowKey: KeyHash?, at offset: Int64, isTombstone: Bool) throws {
         assert(range ~= Offset(rawValue: offset), "a record outside the range replaces nothing")
         recordCount += 1
         guard let rowKey else { return try winners.append([offset], to: stretch(of: offset)) }
-        try lasts?.note(
-            Last(offset: offset, isTombstone: isTombstone), of: KeyHash(inProcessOf: rowKey))
+        try lasts?.note(Last(offset: offset, isTombstone: isTombstone), of: rowKey)
+    }
+
+    /// Returns nil if the pass must begin again.
+    private func hash(of key: RawSpan, in record: borrowing Record, _ keys: TopicKeys) throws -> KeyHash? {
+        guard !comparesBytes || !keys.isExactLikeLast(key, in: record),
+            let identity = try keys.identity(of: key, in: record)
+        else { return KeyHash(inProcessOf: key) }
+        if comparesBytes, keys.isExact, exactFrame ?? keys.form.frame == keys.form.frame {
+            exactFrame = keys.form.frame
+            return KeyHash(inProcessOf: key)
+        }
+        comparesBytes = false
+        return exactFrame == nil ? KeyHash(inProcessOf: keys.rowKey(of: key, identity)) : nil
     }
 
     private func readTable(_ table: OpenTable, below logStart: Offset, _ keys: TopicKeys) throws
@@ -180,7 +208,7 @@ final class CurrentOffsets: CachedScan {
         let wanted: Range<Int64> = next.rawValue..<min(logStart, range.upperBound).rawValue
         return Offset(
             rawValue: try table.readKeys(of: snapshot, wanted, in: partition, by: keys) {
-                try note($1, at: $0.offset, isTombstone: false)
+                try note($1.map { KeyHash(inProcessOf: $0) }, at: $0.offset, isTombstone: false)
             })
     }
 
@@ -191,9 +219,10 @@ final class CurrentOffsets: CachedScan {
             partition, from: next, maxBytes: Self.fetchBytes, waitingMs: 500)
         return try table.read(fetched, in: next..<range.upperBound, of: partition) {
             place, record in
-            var rowKey: [UInt8]?
+            var rowKey: KeyHash?
             if let key = record.key {
-                rowKey = try keys.rowKey(of: key, in: record)
+                rowKey = try hash(of: key, in: record, keys)
+                guard rowKey != nil else { return false }
                 notes.add(key, keys.form, at: place.offset)
             }
             try note(rowKey, at: place.offset, isTombstone: record.value == nil)
