@@ -119,7 +119,8 @@ private struct Digest<Word: DigestWord> {
         var block = InlineArray<16, Word>(repeating: 0)
         for index in stride(from: start, to: min(start + blockSize, message.count + 1), by: 1) {
             let byte: Word = Word(truncatingIfNeeded: index < message.count ? message[index] : 0x80)
-            block[(index - start) / wordSize] |= byte << (Word.bitWidth - 8 - 8 * (index % wordSize))
+            block[(index - start) / wordSize] |=
+                byte << (Word.bitWidth - 8 - 8 * (index % wordSize))
         }
         return block
     }

@@ -67,6 +67,7 @@ struct IndexCheckpoint: Equatable {
     var schemas: UsedSchemas = UsedSchemas()
     /// Whether the last reindexing concerns the identities of keys, and not only fields.
     private(set) var reindexesKeys: Bool = false
+    var identityPostings: IdentityPostings = IdentityPostings()
     /// What all keys have had in common since the first of the present runs began.
     private var layout: KeyLayout = .empty
     /// The number of partitions for which its hashes hold.
@@ -74,8 +75,8 @@ struct IndexCheckpoint: Equatable {
 
     /// The version of the store's layout; a store with an unknown one is built again.
     ///
-    /// Version 1 lacks identities, long keys and typed terms, so it gets reindexing.
-    private static let format: UInt8 = 3
+    /// Version 1 lacks identities, long keys and typed terms, so it gets reindexing. Version 3 has a posting for each identity.
+    private static let format: UInt8 = 4
     /// The byte behind the numbers; Strom 0.3 neither reads nor writes it, nor the five of the layout that follow.
     ///
     /// Without it the links go by the bytes of keys, so they are built again. The terms of fields get reindexing,
@@ -136,13 +137,14 @@ struct IndexCheckpoint: Equatable {
     init?(_ bytes: [UInt8]) {
         var reader = ByteReader(unsafe bytes.span.bytes)
         let format = reader.read(UInt8.self)
-        guard format == 1 || format == Self.format else { return nil }
+        guard [1, 3, Self.format].contains(format) else { return nil }
         let count = Int(reader.read(UInt16.self))
         let setting = String(decoding: reader.readBytes(count).array, as: UTF8.self)
         let keepsChanges: Bool = setting.hasSuffix(Self.changesSuffix)
         let list: String = String(setting.dropLast(keepsChanges ? Self.changesSuffix.count : 0))
         guard let fields = IndexedField.list(list) else { return nil }
         self.init(IndexDefinition(fields, keepsChanges: keepsChanges))
+        if format > 3 { identityPostings = IdentityPostings(&reader) }
         if format > 1 {
             reindexesKeys = reader.readBool()
             schemas = UsedSchemas(&reader)
@@ -178,6 +180,7 @@ struct IndexCheckpoint: Equatable {
         partitionCount = reader.read(Int32.self)
         layout = reader.failed ? .unknown : KeyLayout([first] + (schemas.soleKeyFrame ?? []))
         if layout.encoding == .framed([]) { layout.encoding = .loose }
+        if format < 4 { identityPostings.areRequired = layout.encoding == .loose }
         guard !hasRevision else { return }
         if keepsChanges {
             partitions = [:]
@@ -202,7 +205,7 @@ struct IndexCheckpoint: Equatable {
         var bytes = [Self.format]
         bytes.append(number: Int64(setting.utf8.count), bytes: 2)
         bytes += setting.utf8
-        bytes.append(reindexesKeys ? 1 : 0)
+        bytes += identityPostings.bytes + [reindexesKeys ? 1 : 0]
         schemas.append(to: &bytes)
         for number in numbers { bytes.append(number: number) }
         bytes += [Self.revision, layout.bytes[0]]

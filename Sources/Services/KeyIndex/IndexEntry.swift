@@ -27,28 +27,24 @@ struct IndexEntry {
     var body: ArraySlice<UInt8> { bytes[bodyStart...] }
 
     /// See ``IndexKeys/term(_:ofField:)``.
-    var terms: [[UInt8]] {
-        var terms: [[UInt8]] = []
-        var start: Int = bytes.startIndex + Self.headBytes
-        while start < bodyStart {
-            let end: Int = start + 1 + Int(bytes[start])
-            terms.append(Array(bytes[start + 1..<end]))
-            start = end
-        }
-        return terms
-    }
+    var terms: [[UInt8]] { TermList.terms(in: termBytes) }
 
-    /// The digest of the key's identity, which is the first term; empty for a key that is only bytes.
-    var identity: [UInt8] {
-        let start: Int = bytes.startIndex + Self.headBytes
-        guard start + 2 < bodyStart, bytes[start + 1] == IndexKeys.identityField else { return [] }
-        return Array(bytes[start + 3..<start + 1 + Int(bytes[start])])
-    }
+    /// See ``TermList/identity``.
+    var identity: [UInt8] { Array(TermList.identity(in: termBytes)) }
+
+    /// See ``TermList/bytes``.
+    var termBytes: ArraySlice<UInt8> { bytes[bytes.startIndex + Self.headBytes..<bodyStart] }
 
     /// The terms that have postings.
     var postedTerms: [[UInt8]] {
-        let terms: [[UInt8]] = terms
+        let terms: [[UInt8]] = terms.filter { $0[0] != IndexKeys.unpostedIdentityField }
         return terms.firstIndex(of: IndexKeys.overflow).map { Array(terms[...$0]) } ?? terms
+    }
+
+    /// The term under which its identity would be posted, if it is not.
+    var omittedTerms: [[UInt8]] {
+        termBytes.dropFirst().first == UInt8(IndexKeys.unpostedIdentityField)
+            ? [IndexKeys.term(identity, ofField: IndexKeys.identityField)] : []
     }
 
     /// The entries in a value of the store.
@@ -91,7 +87,7 @@ struct IndexEntry {
     /// Makes `slot` the entry of a record.
     static func write(
         _ record: borrowing Record, of header: RecordBatchHeader, _ mark: PartitionCheckpoint,
-        terms: [[UInt8]], to slot: inout [UInt8]
+        terms: TermList, to slot: inout [UInt8]
     ) {
         slot.removeAll(keepingCapacity: true)
         slot.append(number: Int64(mark.partition) << 32)
@@ -100,10 +96,7 @@ struct IndexEntry {
         slot.append(number: header.timestamp(ofDelta: record.timestampDelta))
         slot.append(record.value == nil ? 1 : 0)
         slot.append(number: Int64(terms.count), bytes: 4)
-        for term in terms {
-            slot.append(UInt8(term.count))
-            slot += term
-        }
+        slot += terms.bytes
         if record.value != nil, record.bodyLimit <= maxCopyBytes, !record.hasLongKey {
             record.appendBody(to: &slot)
         }

@@ -13,13 +13,16 @@ import ServiceMessages
 /// | 1, topic, 1, term, the record's key | none; it is there while one of those entries has the term |
 /// | 1, topic, 2, partition, run, offset, kind | a link of the ``ChangeLog`` |
 ///
-/// A long key is shortened. The identity of a key is a term too, so its postings are the encodings of that key.
+/// A long key is shortened. The identity of a key is a term too, so its postings are the encodings of that key. Some keys need none:
+/// see ``IdentityPostings`` and ``TermList/hasIdentity(equalTo:)``.
 struct IndexKeys {
     /// The prefix of all the topic's keys in the store, except ``checkpoint``.
     let prefix: [UInt8]
 
     /// Takes the place of a term's field for the identity of a key.
     static let identityField: Int = 255
+    /// Takes its place where the identity has no posting.
+    static let unpostedIdentityField: Int = 252
     /// The terms behind this one in an entry have no postings, so every search by field examines that entry.
     static let overflow: [UInt8] = [254, 0]
 

@@ -13,6 +13,8 @@ final class IndexStore: Sendable {
         var store: (any KeyValueStore)?
         /// The checkpoint of each topic; the store has at least the entries that it covers.
         var topics: [Uuid: IndexCheckpoint] = [:]
+        /// The topics for which a lookup has needed omitted ``IdentityPostings``.
+        var needPostings: Set<Uuid> = []
         /// A number that rises before entries are removed on which an earlier view relies.
         var generation: Int = 0
         /// Why the store does not work.
@@ -36,6 +38,9 @@ final class IndexStore: Sendable {
     }
 
     var view: View { state.withLock { $0 } }
+
+    /// The size of a batch for a backlog; the store sorts a batch, so one of 4 MiB halves the cost of a key.
+    var maxBatchBytes: Int { min(memoryBytes / 16, 4 << 20) }
 
     /// Whether the disk has enough room; indexes leave the last of it to the logs.
     var mayGrow: Bool {
@@ -78,6 +83,9 @@ final class IndexStore: Sendable {
         state.withLock { $0.topics[topic] = checkpoint }
     }
 
+    /// Has the indexer write the postings that a topic's identities lack.
+    func requirePostings(of topic: Uuid) { state.withLock { _ = $0.needPostings.insert(topic) } }
+
     /// Lets no lookup use a partition's entries any more.
     func withdraw(_ partition: Int32, of topic: Uuid) {
         state.withLock { view in
@@ -91,6 +99,7 @@ final class IndexStore: Sendable {
         guard !topics.isEmpty else { return }
         state.withLock { view in
             for topic in topics { view.topics[topic] = nil }
+            view.needPostings.subtract(topics)
             view.generation += 1
         }
         var batch = KeyBatch()

@@ -72,7 +72,10 @@ final class RunningIndex: Sendable {
         let awaited = Set(due.waiting.map { $0.topic })
         let hasMore = indexer.withLock { indexer in
             if due.wantsPass { indexer.requestPass() }
-            return indexer.round(for: awaited, on: writer.broker) { [weak self] in self?.wake() }
+            return indexer.round(
+                for: awaited, lookupWaits: { state.withLock { !$0.waiting.isEmpty } },
+                on: writer.broker
+            ) { [weak self] in self?.wake() }
         }
         for waiting in due.waiting { waiting.resume(()) }
         if hasMore { queueRound() }

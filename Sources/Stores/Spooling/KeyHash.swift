@@ -17,7 +17,9 @@ import Security
     }
 
     /// Makes a hash that is much cheaper, but holds only in this process: SipHash with the process's secret seed.
-    package init(inProcessOf identity: [UInt8]) { unsafe self.init(inProcessOf: identity.span.bytes) }
+    package init(inProcessOf identity: [UInt8]) {
+        unsafe self.init(inProcessOf: identity.span.bytes)
+    }
 
     /// The same for borrowed bytes.
     package init(inProcessOf identity: RawSpan) {

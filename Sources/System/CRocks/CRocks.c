@@ -192,24 +192,59 @@ static void fold(void *database, const uint8_t *key, size_t key_count, char **er
     lib.pinnableslice_destroy(found);
 }
 
+/// One change of a batch; its second operand follows the key.
+struct change {
+    const uint8_t *key;
+    const uint32_t *shape;
+};
+
+/// Orders changes by their keys, and those of one key as the batch has them.
+static int compare(const void *first, const void *second) {
+    const struct change *a = first, *b = second;
+    int order = memcmp(a->key, b->key, a->shape[1] < b->shape[1] ? a->shape[1] : b->shape[1]);
+    if (order)
+        return order;
+    if (a->shape[1] != b->shape[1])
+        return a->shape[1] < b->shape[1] ? -1 : 1;
+    return (a->shape > b->shape) - (a->shape < b->shape);
+}
+
+/// Lists the changes of a batch, sorted unless one removes a range: RocksDB finds a key's place faster near the last
+/// one.
+static struct change *sorted(const uint32_t *shapes, size_t count, const uint8_t *bytes) {
+    struct change *changes = malloc((count + 1) * sizeof *changes);
+    if (!changes)
+        abort();
+    bool has_range = false;
+    for (size_t index = 0; index < count; index++, bytes += shapes[1] + shapes[2], shapes += 3) {
+        changes[index] = (struct change){bytes, shapes};
+        has_range |= shapes[0] == REMOVE_RANGE;
+    }
+    if (!has_range)
+        qsort(changes, count, sizeof *changes, compare);
+    return changes;
+}
+
 /// Follows a write, and changes no value.
-static void tidy(rocks_store *store, const uint32_t *shapes, size_t changes, const uint8_t *bytes, char **error) {
-    for (; changes-- && !*error; bytes += shapes[1] + shapes[2], shapes += 3)
-        if (shapes[0] == MERGE && rand_r(&store->random) < RAND_MAX / 64)
-            fold(store->database, bytes, shapes[1], error);
-        else if (shapes[0] == REMOVE_RANGE) {
+static void tidy(rocks_store *store, const struct change *change, size_t count, char **error) {
+    for (; count-- && !*error; change++)
+        if (change->shape[0] == MERGE && rand_r(&store->random) < RAND_MAX / 64)
+            fold(store->database, change->key, change->shape[1], error);
+        else if (change->shape[0] == REMOVE_RANGE) {
             lib.flush(store->database, flushing, error);
-            reclaim_range(&store->reclaimer, bytes, shapes[1], shapes[2]);
+            reclaim_range(&store->reclaimer, change->key, change->shape[1], change->shape[2]);
         }
 }
 
-char *rocks_write(rocks_store *store, const uint32_t *shapes, size_t changes, const uint8_t *bytes) {
+char *rocks_write(rocks_store *store, const uint32_t *shapes, size_t count, const uint8_t *bytes) {
     char *error = enter(store);
     if (error)
         return leave(store, error);
     void *batch = lib.writebatch_create();
-    const uint8_t *key = bytes;
-    for (const uint32_t *shape = shapes; shape < shapes + 3 * changes; key += shape[1] + shape[2], shape += 3)
+    struct change *changes = sorted(shapes, count, bytes);
+    for (size_t index = 0; index < count; index++) {
+        const uint8_t *key = changes[index].key;
+        const uint32_t *shape = changes[index].shape;
         if (shape[0] == PUT)
             lib.writebatch_put(batch, key, shape[1], key + shape[1], shape[2]);
         else if (shape[0] == REMOVE)
@@ -218,11 +253,13 @@ char *rocks_write(rocks_store *store, const uint32_t *shapes, size_t changes, co
             lib.writebatch_merge(batch, key, shape[1], key + shape[1], shape[2]);
         else
             lib.writebatch_delete_range(batch, key, shape[1], key + shape[1], shape[2]);
+    }
     pthread_mutex_lock(&store->turn);
     lib.write(store->database, writing, batch, &error);
-    tidy(store, shapes, changes, bytes, &error);
+    tidy(store, changes, count, &error);
     pthread_mutex_unlock(&store->turn);
     lib.writebatch_destroy(batch);
+    free(changes);
     return leave(store, error);
 }
 

@@ -297,7 +297,7 @@ package final class KeyReader {
         }
     }
 
-    /// Looks up keys, and falls back to the bytes of each encoding if a leader has no decoded keys, as during an upgrade.
+    /// Looks up keys, and falls back to the bytes of each encoding while a leader's index gets its identities.
     private func findEncodings(of keys: ArraySlice<WantedKey>, _ pattern: LookUpKeysRequest) throws
         -> [FoundKey]
     {
@@ -308,7 +308,11 @@ package final class KeyReader {
             var plain = keys
             for index in plain.indices { plain[index].identity = [] }
             found = try results(for: plain, pattern)
-            guard zip(keys, found).allSatisfy({ $0.identity.isEmpty || !$1.hits.isEmpty }) else {
+            guard
+                zip(keys, found).allSatisfy({
+                    $0.identity.isEmpty || !$0.spellings.isEmpty && !$1.hits.isEmpty
+                })
+            else {
                 throw error
             }
         }

@@ -90,7 +90,8 @@ final class CurrentOffsets: CachedScan {
     }
 
     private static func newComparison(_ source: any TableSource) -> KeyComparison<Last> {
-        KeyComparison(maxKeys: source.comparisonBytes / KeyComparison<Last>.keyBytes, source.newSpool())
+        KeyComparison(
+            maxKeys: source.comparisonBytes / KeyComparison<Last>.keyBytes, source.newSpool())
     }
 
     var byteCount: Int {
@@ -184,7 +185,9 @@ final class CurrentOffsets: CachedScan {
     }
 
     /// Returns nil if the pass must begin again.
-    private func hash(of key: RawSpan, in record: borrowing Record, _ keys: TopicKeys) throws -> KeyHash? {
+    private func hash(of key: RawSpan, in record: borrowing Record, _ keys: TopicKeys) throws
+        -> KeyHash?
+    {
         guard !comparesBytes || !keys.isExactLikeLast(key, in: record),
             let identity = try keys.identity(of: key, in: record)
         else { return KeyHash(inProcessOf: key) }

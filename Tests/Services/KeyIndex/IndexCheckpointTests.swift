@@ -60,6 +60,23 @@ import Testing
         #expect(checkpoint.layout(inPartitions: 1000) == .unknown)
     }
 
+    @Test(arguments: [.loose, .framed([0, 0, 0, 0, 4])] as [KeyLayout.KeyEncoding])
+    func `omitted postings are restored once, when a key has another encoding`(
+        other: KeyLayout.KeyEncoding
+    ) throws {
+        let usual: KeyLayout.KeyEncoding = .framed([0, 0, 0, 0, 3])
+        var checkpoint = IndexCheckpoint(IndexDefinition([], keepsChanges: false))
+        let steps = try [usual, usual, other, usual].map { encoding in
+            checkpoint.identityPostings = try #require(IndexCheckpoint(checkpoint.bytes))
+                .identityPostings
+            return [
+                checkpoint.identityPostings.omits(encoding),
+                checkpoint.identityPostings.beginRestoring(),
+            ]
+        }
+        #expect(steps == [[true, false], [true, false], [false, true], [false, false]])
+    }
+
     @Test func `an index outlasts a loss behind it, and no epoch that was given again`() throws {
         let world = try BrokerWorld()
         try world.create("t")

@@ -48,6 +48,15 @@ import Testing
         #expect(try [1, 2, 3, 8].map { try store.get([$0]) } == [[197], nil, [198], nil])
     }
 
+    @Test func `sorting a batch keeps the order of each key's changes`() throws {
+        let store = try open()
+        try write(to: store) { batch in
+            for value: UInt8 in 0..<200 { batch.put([[1, 0], [1], [2]][Int(value % 3)], [value]) }
+            batch.remove([2])
+        }
+        #expect(try [[1, 0], [1], [2]].map { try store.get($0) } == [[198], [199], nil])
+    }
+
     @Test func `a merge replaces the slot of its number, also in older files`() throws {
         func slot(_ number: UInt8, _ byte: UInt8) -> [UInt8] {
             [0, 0, 0, number, 0, 0, 0, 1, byte]

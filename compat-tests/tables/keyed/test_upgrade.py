@@ -11,6 +11,8 @@ import pytest
 from lib.api import SERVED, Api
 from lib.cluster import Cluster, until
 from lib.commands import strom
+from lib.lookups import index_of, indexed, metric, put
+from lib.records import register
 from lib.rows import EAGER
 from lib.strom import ROOT
 
@@ -51,3 +53,37 @@ def test_readers_indexes_and_tables_go_on_through_a_rolling_upgrade(seed, tmp_pa
         until(lambda: "strom.cluster.version" in strom(first, "cluster", "upgrade"), "the upgrade", 120, 0.1)
         for topic in topics:
             topic.live(first.restart)
+
+
+@pytest.mark.upgrade
+def test_an_index_of_the_release_opens_and_the_release_builds_a_newer_one_again():
+    def check(number):
+        """Each key is asked for in another encoding than its record has."""
+        assert index_of(api, "json").get(f'{{"id": {number}}}')["value"] == "found"
+        assert index_of(api, "avro").get(new + bytes([2 * number]))["value"] == "found"
+
+    def write(number):
+        put(api, "json", {f'{{"id":{number}}}': "found"})
+        put(api, "avro", {old + bytes([2 * number]): "found"})
+        assert index_of(api, "json").get(f'{{"id":{number}}}') and index_of(api, "avro").get(old + bytes([2 * number]))
+
+    def restart(program):
+        node.program = program
+        node.restart()
+        return Api(node)
+
+    before = os.environ["STROM_BEFORE"]
+    with Cluster.configured(1, [*SERVED, "strom.feature.upgrade.enable=false"], before) as cluster:
+        node = cluster.nodes[0]
+        api = Api(node)
+        for topic in "json", "avro":
+            indexed(api, topic)
+        old, new = (register(api, "avro-key", f'"{kind}"')[1] for kind in ("int", "long"))
+        write(1)
+        api = restart(None)
+        check(1)
+        assert (metric(api, "rebuilds_total"), metric(api, "records_total")) == (0, 0)
+        write(2)
+        api = restart(before)
+        check(2)
+        assert metric(api, "rebuilds_total") == 1

@@ -61,8 +61,11 @@ package final class TopicKeys {
 
     /// Tells without decoding that a key ``isExact`` under the last one's frame, unless it is only bytes; it may miss some.
     package func isExactLikeLast(_ key: RawSpan, in record: borrowing Record) -> Bool {
-        guard isExact, record.headerCount == 0, reader.router.route?.begins(key) == true else { return false }
-        return !KeyIdentity.mayBePadded(key.extracting(droppingFirst: reader.router.payload.lowerBound))
+        guard isExact, record.headerCount == 0, reader.router.route?.begins(key) == true else {
+            return false
+        }
+        return !KeyIdentity.mayBePadded(
+            key.extracting(droppingFirst: reader.router.payload.lowerBound))
     }
 
     /// Returns nil for a key that is only bytes, and throws only what the supplier throws.
@@ -106,7 +109,9 @@ package final class TopicKeys {
         bytes.append(0)
         do { try identity.append(payload, to: &bytes) } catch { return nil }
         let isInHeader: Bool = reader.router.payload.lowerBound == 0
-        if route.isJSON { jsonForm.become(like: payload, frame: route.bytes, isInHeader: isInHeader) }
+        if route.isJSON {
+            jsonForm.become(like: payload, frame: route.bytes, isInHeader: isInHeader)
+        }
         form = route.isJSON ? jsonForm : KeyForm(frame: route.bytes, isInHeader: isInHeader)
         isExact =
             identity.isExact && !isInHeader && converter?.converts != true

@@ -16,6 +16,8 @@ struct Lookup {
     enum Stop: Error {
         /// Another try may succeed.
         case later
+        /// It may succeed once the indexer has written the omitted ``IdentityPostings``.
+        case lacksPostings
         case refused(ErrorCode, String)
         case store(KeyValueStoreError)
 
@@ -76,6 +78,10 @@ struct Lookup {
             switch error {
             case .refused(let code, let reason): return refusal(code, reason)
             case .store(let failure): context?.store.report(failure, inGeneration: view.generation)
+            case .lacksPostings:
+                if let topic = broker.image.topics[request.topic] {
+                    context?.store.requirePostings(of: topic.id)
+                }
             case .later: break
             }
             guard last else { return nil }
@@ -139,7 +145,8 @@ struct Lookup {
         response.keyLayout = layout.bytes
         let search = StoreSearch(
             request: request, store: store, keys: IndexKeys(topic.id), sources: sources,
-            terms: terms, schemas: checkpoint.schemas, encoding: layout.encoding, mayBlock: mayBlock
+            terms: terms, schemas: checkpoint.schemas, encoding: layout.encoding,
+            omittedFrame: checkpoint.identityPostings.omittedFrame, mayBlock: mayBlock
         )
         if request.countsUndecodable, let searchedPart {
             guard mayBlock else { throw .later }

@@ -21,6 +21,8 @@ struct StoreSearch {
     let terms: [[[UInt8]]]?
     let schemas: UsedSchemas
     let encoding: KeyLayout.KeyEncoding
+    /// See ``IdentityPostings/omittedFrame``.
+    let omittedFrame: [UInt8]
     let mayBlock: Bool
 
     /// A response ends after the key that brings it to this size.
@@ -148,7 +150,11 @@ struct StoreSearch {
         let term =
             identity.isEmpty ? [] : IndexKeys.term(identity, ofField: IndexKeys.identityField)
         if !identity.isEmpty {
-            if schemas.hasKeys, schemas.missingCount(of: .key) == 0 { others = [] }
+            guard omittedFrame.isEmpty || needsNoPostings(asked) else { throw .lacksPostings }
+            if omittedFrame.isEmpty, schemas.hasKeys, schemas.missingCount(of: .key) == 0 {
+                others = []
+            }
+            if identity[0] == UInt8(ascii: "{") { others.append(identity) }
             others += try list(
                 below: keys.postings(of: term), [], from: [],
                 limit: mayBlock ? .max : Self.fewEncodings)
@@ -164,7 +170,7 @@ struct StoreSearch {
             // Where a header names the schema, the same bytes can be another key.
             for other in try candidates(at: key)
             where identity.isEmpty || other.entry.identity.isEmpty
-                || other.entry.terms.contains(term)
+                || other.entry.identity == identity || other.entry.terms.contains(term)
             {
                 named.append((own, other))
             }
@@ -173,14 +179,24 @@ struct StoreSearch {
     }
 
     private func mayHaveOtherEncodings(_ asked: WantedKey) -> Bool {
-        let key: [UInt8] = asked.key
         switch encoding {
-        case .none, .plain: return !asked.spellings.isEmpty
-        case .framed(let frame):
-            let payload: RawSpan = unsafe key.span.bytes.extracting(droppingFirst: frame.count)
-            return !key.starts(with: frame) || KeyIdentity.mayBePadded(payload)
-        case .loose: return true
+        case .none, .plain: !asked.spellings.isEmpty
+        case .framed(let frame): !Self.isExact(asked.key, under: frame)
+        case .loose: true
         }
+    }
+
+    /// Whether a lookup has its key's encoding under the omitted frame, or is for a key without a schema, which has none.
+    private func needsNoPostings(_ asked: WantedKey) -> Bool {
+        let key: [UInt8] = asked.key
+        return unsafe asked.identity.isEmpty || Self.isExact(key, under: omittedFrame)
+            || asked.spellings.contains { Self.isExact($0.key, under: omittedFrame) }
+            || KeyIdentity.bytes(ofJSON: key.span.bytes) != nil
+    }
+
+    private static func isExact(_ key: [UInt8], under frame: [UInt8]) -> Bool {
+        let payload: RawSpan = unsafe key.span.bytes.extracting(droppingFirst: frame.count)
+        return key.starts(with: frame) && !KeyIdentity.mayBePadded(payload)
     }
 
     /// Offsets decide within a partition, and timestamps between partitions.

@@ -19,6 +19,7 @@ struct IndexChanges {
     /// The store's key and the entry of the present record.
     private var place: [UInt8]
     private var slot: [UInt8] = []
+    private var maxBytes: Int = usualBytes
 
     /// Lookups of new records wait for a batch, so it is small.
     static let usualBytes: Int = 256 << 10
@@ -31,15 +32,23 @@ struct IndexChanges {
     }
 
     /// Whether another page should be read, and whether another record of a page may be added.
-    var wantsMore: Bool { batch.bytes.count < Self.usualBytes && hasRoom }
-    var hasRoom: Bool { batch.bytes.count + readBytes < 8 * Self.usualBytes && failure == nil }
+    var wantsMore: Bool { batch.bytes.count < maxBytes && hasRoom }
+    var hasRoom: Bool {
+        batch.bytes.count + readBytes < maxBytes + 7 * Self.usualBytes && failure == nil
+    }
+
+    /// Makes room for another page; returns false if the batch would exceed a limit.
+    mutating func grow(upTo limit: Int) -> Bool {
+        maxBytes += Self.usualBytes
+        return maxBytes <= limit
+    }
 
     /// Adds a record; unless the topic `hasFields` or a `history`, nothing is read from the store.
     ///
     /// With a `looseIdentity`, the record may replace a row whose key has other bytes.
     mutating func add(
         _ record: borrowing Record, of header: RecordBatchHeader, _ mark: PartitionCheckpoint,
-        terms: [[UInt8]], hasFields: Bool, isMerged: Bool = false, history: ChangeLog? = nil,
+        terms: TermList, hasFields: Bool, isMerged: Bool = false, history: ChangeLog? = nil,
         looseIdentity: [UInt8]? = nil
     ) {
         guard moveToKey(of: record) else {
@@ -59,7 +68,8 @@ struct IndexChanges {
             } else {
                 batch.merge(place, slot: slot)
             }
-            if !terms.isEmpty { movePostings(at: place, from: [], to: terms) }
+            guard terms.hasPostings, let entry = IndexEntry(atFrontOf: slot) else { return }
+            movePostings(at: place, from: [], to: entry.postedTerms)
         }
     }
 
@@ -68,16 +78,15 @@ struct IndexChanges {
     /// - Returns: false if the partition has no entry for the key.
     mutating func revise(
         _ record: borrowing Record, of header: RecordBatchHeader, _ mark: PartitionCheckpoint,
-        terms: [[UInt8]]
+        terms: TermList
     ) -> Bool {
         guard moveToKey(of: record),
             let old = storedEntries(at: place).first(where: { $0.run == mark.run })
         else { return false }
-        if old.offset == header.baseOffset.advanced(by: record.offsetDelta), old.terms != terms {
-            let identity: [UInt8]? = terms.first.flatMap {
-                $0[0] == IndexKeys.identityField ? $0 : nil
-            }
-            if Array(identity?.dropFirst(2) ?? []) != old.identity { hasNewIdentities = true }
+        if old.offset == header.baseOffset.advanced(by: record.offsetDelta),
+            old.termBytes != terms.bytes[...]
+        {
+            if !terms.identity.elementsEqual(old.identity) { hasNewIdentities = true }
             add(record, of: header, mark, terms: terms, hasFields: true)
         }
         return true
@@ -89,7 +98,7 @@ struct IndexChanges {
         if key.byteCount > WantedKey.maxWholeBytes {
             place += WantedKey.shortened(key.array)
         } else {
-            unsafe key.withUnsafeBytes { unsafe place.append(contentsOf: $0) }
+            place.append(copying: key)
         }
         return true
     }
@@ -164,7 +173,8 @@ struct IndexChanges {
         var value: [UInt8] = []
         for entry in new { value += entry.bytes }
         if new.isEmpty { batch.remove(place) } else { batch.put(place, value) }
-        let before = old.flatMap(\.postedTerms)
+        // An entry without a posting for its identity may have replaced one that had it.
+        let before: [[UInt8]] = old.flatMap { $0.postedTerms + $0.omittedTerms }
         let after = new.flatMap(\.postedTerms)
         if before != after { movePostings(at: place, from: before, to: after) }
     }

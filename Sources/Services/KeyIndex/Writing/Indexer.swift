@@ -37,22 +37,31 @@ final class Indexer {
     func requestPass() { wantsPass = true }
 
     /// Does a little for the topics that lookups wait for, and for some others; returns whether there is more to do at once.
+    ///
+    /// `lookupWaits` tells whether a lookup waits for the next round.
     func round(
-        for awaited: Set<String>, on broker: BrokerCore, wake: @escaping @Sendable () -> Void
+        for awaited: Set<String>, lookupWaits: () -> Bool, on broker: BrokerCore,
+        wake: @escaping @Sendable () -> Void
     ) -> Bool {
         let now = broker.clock()
         // Until the broker serves, the image may lack topics, whose indexes would be removed.
         guard broker.isServing, pauseEnd ?? now <= now else { return false }
         do throws(KeyValueStoreError) {
             try plan(on: broker)
-            for name in awaited.sorted() { try visit(name, isAwaited: true, on: broker, wake) }
+            func visit(_ name: String, isAwaited: Bool) throws(KeyValueStoreError) {
+                let hasMore: Bool? = try topics[name]?.proceed(
+                    isAwaited: isAwaited, isHurried: { !awaited.isEmpty || lookupWaits() },
+                    on: broker, wake: wake)
+                if hasMore == true { wantsPass = true }
+            }
+            for name in awaited.sorted() { try visit(name, isAwaited: true) }
             if wantsPass, unvisited.isEmpty {
                 unvisited = names
                 wantsPass = false
             }
             let end = broker.clock().advanced(byMilliseconds: Self.timeSliceMs)
             while broker.clock() < end, let name = unvisited.popLast() {
-                try visit(name, isAwaited: false, on: broker, wake)
+                try visit(name, isAwaited: false)
             }
             if nextSync ?? now <= now {
                 try context.store.view.store?.sync()
@@ -65,14 +74,6 @@ final class Indexer {
             recover(from: error, on: broker, now: now)
             return true
         }
-    }
-
-    private func visit(
-        _ name: String, isAwaited: Bool, on broker: BrokerCore,
-        _ wake: @escaping @Sendable () -> Void
-    ) throws(KeyValueStoreError) {
-        guard let topic = topics[name] else { return }
-        if try topic.proceed(isAwaited: isAwaited, on: broker, wake: wake) { wantsPass = true }
     }
 
     private func recover(from error: KeyValueStoreError, on broker: BrokerCore, now: Instant) {

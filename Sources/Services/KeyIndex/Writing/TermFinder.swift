@@ -15,6 +15,10 @@ final class TermFinder {
     /// The indexed fields of keys follow them, and then those of values.
     private let inKeys: PartFields
     private let inValues: PartFields
+    /// Those of the last record.
+    private(set) var terms: TermList = TermList()
+    /// Where ``IndexKeys/overflow`` is among their bytes.
+    private var overflowStart: Int?
     /// The identity of the last record's key, unless no other encoding can have it.
     private(set) var looseIdentity: [UInt8]?
     /// How that key was encoded.
@@ -52,16 +56,16 @@ final class TermFinder {
     var form: KeyForm { keys.form }
 
     /// Throws if the registry must be asked first.
-    func terms(of record: borrowing Record) throws -> [[UInt8]] {
+    func findTerms(of record: borrowing Record) throws {
         looseIdentity = nil
-        guard let key = record.key else { return [] }
-        var terms: [[UInt8]] = []
+        overflowStart = nil
+        terms.removeAll()
+        guard let key = record.key else { return }
         encoding = .plain
         if let identity = try keys.identity(of: key, in: record) {
             encoding = keys.isExact ? .framed(keys.form.frame) : .loose
-            for case let name? in [identity, keys.converter?.meaning(of: identity)] {
-                terms.append(IndexKeys.term(ofIdentity: name))
-            }
+            terms.add(identity: identity)
+            if let meaning = keys.converter?.meaning(of: identity) { terms.add(identity: meaning) }
             if identity.first != UInt8(ascii: "{"), !identity.contains(0) {
                 schemas.used.hasWrappedKeys = true
             }
@@ -69,35 +73,37 @@ final class TermFinder {
         } else if schemas.used.hasWrappedKeys {
             looseIdentity = key.array
         }
-        guard let bytes = record.value else { return terms }
+        guard let bytes = record.value else { return }
         for (field, name) in headers.enumerated() {
             var last: [UInt8]?
             record.forEachHeader { if $0.name.equals(name) { last = $0.value?.array } }
-            if let last { terms.append(IndexKeys.term(last, ofField: field)) }
+            if let last { terms.add(IndexKeys.term(last, ofField: field)) }
         }
-        if !inKeys.numbers.isEmpty { try read(inKeys, in: key, of: record, to: &terms) }
-        if !inValues.numbers.isEmpty { try read(inValues, in: bytes, of: record, to: &terms) }
-        return terms
+        if !inKeys.numbers.isEmpty { try read(inKeys, in: key, of: record) }
+        if !inValues.numbers.isEmpty { try read(inValues, in: bytes, of: record) }
     }
 
-    private func read(
-        _ fields: PartFields, in bytes: RawSpan, of record: borrowing Record,
-        to terms: inout [[UInt8]]
-    ) throws {
+    /// Leaves out the posting of the last record's identity, unless lookups need it.
+    func omitPosting(of key: RawSpan, _ postings: inout IdentityPostings) {
+        guard encoding != .plain,
+            keys.form.frame.isEmpty ? terms.hasIdentity(equalTo: key) : postings.omits(encoding)
+        else { return }
+        terms.omitIdentityPosting()
+    }
+
+    private func read(_ fields: PartFields, in bytes: RawSpan, of record: borrowing Record) throws {
         var isDecoded: Bool = false
         if case .bad = try fields.reader.read(bytes, of: record) {
-            fields.reader.read(printing: bytes) { isDecoded = add(fields, in: $0, to: &terms) }
+            fields.reader.read(printing: bytes) { isDecoded = add(fields, in: $0) }
         } else {
-            isDecoded = add(fields, in: bytes, to: &terms)
+            isDecoded = add(fields, in: bytes)
         }
-        guard !isDecoded else { return }
         // The term needs a posting, so it precedes an overflow.
-        terms.insert(
-            IndexKeys.term(ofUndecodable: fields.part), at: min(terms.count, Self.maxPostings))
+        if !isDecoded { terms.add(IndexKeys.term(ofUndecodable: fields.part), at: overflowStart) }
     }
 
     /// Returns false if the bytes cannot be decoded.
-    private func add(_ fields: PartFields, in bytes: RawSpan, to terms: inout [[UInt8]]) -> Bool {
+    private func add(_ fields: PartFields, in bytes: RawSpan) -> Bool {
         let values: FieldReader = fields.reader
         guard values.isDecoded(bytes) else { return false }
         var further: Set<[UInt8]> = []
@@ -105,10 +111,11 @@ final class TermFinder {
             _ = values.any(path, in: bytes) { value in
                 FieldTerm.all(of: value, by: values) { found in
                     let term = IndexKeys.term(found, ofField: number)
-                    if terms.count == Self.maxPostings { terms.append(IndexKeys.overflow) }
-                    if terms.count < Self.maxPostings || further.insert(term).inserted {
-                        terms.append(term)
+                    if terms.count >= Self.maxPostings, overflowStart == nil {
+                        overflowStart = terms.bytes.count
+                        terms.add(IndexKeys.overflow)
                     }
+                    if overflowStart == nil || further.insert(term).inserted { terms.add(term) }
                 }
                 return false
             }

@@ -64,20 +64,28 @@ final class TopicIndexer {
     }
 
     /// Writes a batch of new records, one of reindexing and one of the sweep; returns whether there is more to do at once.
-    func proceed(isAwaited: Bool, on broker: BrokerCore, wake: @escaping @Sendable () -> Void)
-        throws(KeyValueStoreError)
-        -> Bool
-    {
+    ///
+    /// The batch of a backlog grows until a lookup waits, which `isHurried` tells.
+    func proceed(
+        isAwaited: Bool, isHurried: () -> Bool, on broker: BrokerCore,
+        wake: @escaping @Sendable () -> Void
+    ) throws(KeyValueStoreError) -> Bool {
         let store = try context.store.open()
         followRegistry(on: broker, wake)
         defer { schemas.endStep() }
         var changes = IndexChanges(keys, store)
-        var hasMore = false
-        for _ in hosted where changes.wantsMore {
-            turn = (turn + 1) % hosted.count
-            if follow(hosted[turn], on: broker, into: &changes, wake) { hasMore = true }
-        }
-        if !changes.wantsMore { hasMore = true }
+        var hasMore: Bool
+        // Fields and old rows keep what a batch has written in memory, and `follow` expects the links of earlier pages in the store.
+        let mayGrow: Bool = checkpoint.fields.isEmpty && !checkpoint.keepsChanges
+        repeat {
+            hasMore = false
+            for _ in hosted where changes.wantsMore {
+                turn = (turn + 1) % hosted.count
+                if follow(hosted[turn], on: broker, into: &changes, wake) { hasMore = true }
+            }
+            if !changes.wantsMore { hasMore = true }
+        } while hasMore && mayGrow && !isHurried()
+            && changes.grow(upTo: context.store.maxBatchBytes)
         for partition in hosted where isAwaited || checkpoint.partitions[partition]?.early != nil {
             if readAhead(in: partition, on: broker, wake) { hasMore = true }
         }
@@ -136,6 +144,14 @@ final class TopicIndexer {
     private func commit(_ changes: IndexChanges) throws(KeyValueStoreError) {
         if let failure = changes.failure { throw failure }
         checkpoint.schemas = schemas.used
+        if context.store.view.needPostings.contains(topic) {
+            checkpoint.identityPostings.areRequired = true
+        }
+        if checkpoint.identityPostings.beginRestoring() {
+            context.log.info(
+                "reviewing an index, because its keys have several encodings", ["topic": name])
+            checkpoint.beginReindexing(ofKeys: true)
+        }
         guard !changes.batch.shapes.isEmpty || checkpoint != context.store.view.topics[topic] else {
             return
         }
@@ -319,7 +335,7 @@ final class TopicIndexer {
                 record, header, terms in
                 guard changes.hasRoom, header.baseOffset.advanced(by: record.offsetDelta) < end
                 else { return false }
-                guard readsAll || !terms.isEmpty || record.hasLongKey else { return true }
+                guard readsAll || terms.count > 0 || record.hasLongKey else { return true }
                 let isKnown = changes.revise(record, of: header, mark, terms: terms)
                 if !isKnown, record.hasLongKey { lacksKey = true }
                 return true
@@ -355,22 +371,25 @@ final class TopicIndexer {
     private func read(
         _ page: StablePage, _ log: StableRecords, from start: Offset, in mark: PartitionCheckpoint,
         on broker: BrokerCore, _ wake: @escaping @Sendable () -> Void,
-        _ take: (borrowing Record, RecordBatchHeader, [[UInt8]]) -> Bool
+        _ take: (borrowing Record, RecordBatchHeader, TermList) -> Bool
     ) throws(ReadError) -> Offset {
         var lacksSchema = false
         let image: TopicImage? = broker.image.topics[topic]
         let partitionCount: Int = image?.partitions.count ?? 0
         let next = try page.read { record, header, offset in
             schemas.position = (mark.run, offset)
-            let terms = try? finder.terms(of: record)
-            lacksSchema = terms == nil
-            guard let terms else { return false }
+            lacksSchema = (try? finder.findTerms(of: record)) == nil
+            guard !lacksSchema else { return false }
             if let key = record.key {
                 // A hidden child says nothing about the hash.
                 let shown: Int32? = mark.partition < partitionCount ? mark.partition : nil
                 checkpoint.note(key, finder.encoding, in: shown, of: partitionCount)
+                // A record needs the postings to find the row that it replaces.
+                if !checkpoint.keepsChanges {
+                    finder.omitPosting(of: key, &checkpoint.identityPostings)
+                }
             }
-            return take(record, header, terms)
+            return take(record, header, finder.terms)
         }
         guard lacksSchema else { return next }
         schemas.ask(for: [mark.run: log.written.end], on: broker, wake)

@@ -65,12 +65,16 @@ import Testing
     }
 
     @Test func `an ordinary key in JSON has the identity that a tree gives it`() {
-        let members = [#""a":1"#, #""a":"1""#, #""": 0"#, #""a!":"/""#, #""B" :"~""#, #""é":2"#, #""c":-0"#]
+        let members = [
+            #""a":1"#, #""a":"1""#, #""": 0"#, #""a!":"/""#, #""B" :"~""#, #""é":2"#, #""c":-0"#,
+        ]
         for first in members {
             for second in members {
                 // A blank in front takes it past the shortcut.
                 let key = Array("{\(first), \(second)}".utf8)
-                let found = [key, [0x20] + key].map { unsafe KeyIdentity.bytes(ofJSON: $0.span.bytes) }
+                let found = [key, [0x20] + key].map {
+                    unsafe KeyIdentity.bytes(ofJSON: $0.span.bytes)
+                }
                 #expect(found[0] == found[1])
             }
         }
@@ -89,7 +93,10 @@ import Testing
     @Test(
         arguments: [
             (#" { "b": [null], "c": null, "a": "\u0041" }"#, #"{"a":"A","b":[null]}"#),
-            (#"{"b": "x y", "ab": 0, "a": 123456789012345678901234567890}"#, #"{"a":123456789012345678901234567890,"ab":0,"b":"x y"}"#),
+            (
+                #"{"b": "x y", "ab": 0, "a": 123456789012345678901234567890}"#,
+                #"{"a":123456789012345678901234567890,"ab":0,"b":"x y"}"#
+            ),
             (#"{"a":1,"b":null}"#, #"{"a":1}"#), (#"{"a":1} x"#, nil), (#"{"a":01}"#, nil),
             (#"{"schema":{"type":"string"},"payload":"a"}"#, "a"),
             (#"{"schema":{"type":"int32"},"payload":7}"#, "7"), ("7", nil), ("{id}", nil),

@@ -2,12 +2,14 @@
 
 import datetime
 import json
+import pathlib
 import urllib.request
 import uuid
 from typing import Any
 
 import pytest
 from lib.api import Api, quoted
+from lib.cluster import until
 from lib.commands import run
 from lib.lookups import command, index_of, indexed, metric, put, table, wrapped
 from lib.records import column, create, register, served
@@ -44,6 +46,23 @@ def test_the_newest_record_of_a_key_wins_under_any_version(api: Api) -> None:
     assert column(index.find("value.n", 1), "key") == [{"id": 1}]
     assert sorted(column(index.scan(), "offset")) == [0, 4, 6, 7]
     assert command(api, "get", "users", '{"id": 2}', "--decode", "--registry", f"http://{api.broker.admin}") == '{"n": 2}\n'
+
+
+def test_keys_of_one_schema_get_postings_only_when_a_lookup_needs_them(api: Api) -> None:
+    def reviews() -> int:
+        return sum("keys have several encodings" in line and "single" in line for line in pathlib.Path(api.broker.home, "log").read_text().splitlines())
+
+    plain, index = indexed(api, "single"), index_of(api, "single", key_schema=True)
+    _, old = register(api, "single-key", record("Key", field("id", "int")))
+    put(api, "single", {old + b"\x02": "one", old + b"\x04": "two", "stray": "text", '{"id":1}': "JSON"})
+    _, new = register(api, "single-key", record("Key", field("id", "long")))
+    assert column(index.get_many([{"id": 1}, {"id": 2}])) == ["one", "two"]
+    assert sorted(column(plain.scan())) == ["JSON", "one", "text", "two"]
+    assert plain.get('{"id": 1}')["value"] == "JSON"
+    assert reviews() == 0
+    # These bytes come without the encoding that the index has.
+    assert plain.get(new + b"\x04")["value"] == "two"
+    until(lambda: reviews() == 1, "the line in the log")
 
 
 def test_the_command_finds_keys_whose_schemas_are_in_another_registry(api: Api) -> None:
