@@ -98,9 +98,9 @@ class Running:
 class Unmanaged:
     """What the runner neither starts nor stops: a build whose workload starts it, or a running registry as HOST:PORT/PID."""
 
-    def __init__(self, program="", registry="/0"):
+    def __init__(self, name, program="", registry="/0"):
         self.admin, pid = registry.rsplit("/", 1)
-        self.program, self.pid = program, int(pid)
+        self.name, self.program, self.pid = name, program, int(pid)
 
     def stop(self):
         pass
@@ -159,9 +159,9 @@ class Known:
         if name == "twin":
             return Twin(case, self.place, cpu)
         if case.key == "registry" and name in self.registries:
-            return Unmanaged(registry=self.registries[name])
+            return Unmanaged(name, registry=self.registries[name])
         if not case.brokers:
-            return Unmanaged(self.stroms[name])
+            return Unmanaged(name, self.stroms[name])
         if name in self.running:
             return Running(name, *self.running[name][case.brokers], next(iter(self.stroms.values())))
         if case.brokers > 1:

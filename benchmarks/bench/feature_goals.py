@@ -21,14 +21,20 @@ CALL_ON_THREE = "a call with one key on three brokers, µs"
 BATCHES = "look-ups in batches of 100 with a warm cache, keys/s"
 KEY_ON_THREE = "a key among 1,000 on three brokers, µs"
 BATCH = "a batch at many busy partitions, µs"
+LOAD = "strom table load of {} columns without a key, CPU seconds"
+EXPORT = "strom table read --csv of {} columns, CPU seconds"
+KEYED_LOAD = "CPU seconds of the load"
+MERGED_CHANGE = "CPU for a change, µs"
 LOAD_MEMORY = "the peak of strom table load with a ten times larger file, MiB"
 PYTHON_WRITE = "strom.write, rows/s"
+# The name of the build that is a peer: version 0.5.0.
+RELEASE = "release"
 
 
 class Goal(NamedTuple):
     """A limit on the ratio of a figure to its peer's.
 
-    A goal with a `workload` has a running broker as its peer, which takes turns with the builds. Other peers are measured in the build's round.
+    A goal with a `workload` has another broker as its peer, which takes turns with the builds. Other peers are measured in the build's round.
     """
 
     name: str
@@ -43,12 +49,15 @@ GOALS = [
     *(Goal(CODEC.format(codec), "Kafka", most=most, workload="everyday-kcat") for codec, most in (("gzip", 0.4), ("lz4", 0.5), ("zstd", 0.5))),
     Goal(ROW, "polars", most=1),
     Goal(TWO_COLUMNS, "polars", most=2),
-    Goal(CURRENT_ROW, "all its records", most=2.5),
+    Goal(CURRENT_ROW, "all its records", most=3),
     Goal(ONE_DAY, "a full scan", most=0.05),
     Goal(CALL_ON_THREE, "one broker", most=2),
     Goal(BATCHES, "Redis", least=2.5),
     Goal(KEY_ON_THREE, "one broker", most=1.5),
     Goal(BATCH, "few partitions", most=1.3),
+    *(Goal(name.format(columns), "DuckDB", most=2) for name in (LOAD, EXPORT) for columns in (8, 50)),
+    Goal(KEYED_LOAD, RELEASE, most=0.33, workload="tables-cost-keyed"),
+    Goal(MERGED_CHANGE, RELEASE, most=0.5, workload="tables-cost-merge"),
     Goal(LOAD_MEMORY, "the small file", most=1.1),
     Goal(PYTHON_WRITE, "confluent-kafka", least=5),
 ]

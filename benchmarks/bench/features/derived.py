@@ -3,6 +3,7 @@
 # mypy: disable-error-code="import-not-found,no-untyped-call"
 import contextlib
 import itertools
+import os
 import subprocess
 import threading
 import time
@@ -14,7 +15,7 @@ from lib.cluster import until
 from lib.commands import strom
 from lib.strom import binary
 
-from .. import proc
+from .. import feature_goals, proc
 from . import Figures
 
 KEYED = {"cleanup.policy": "compact", "strom.index": "key", "strom.keys.partitioner": "murmur2"}
@@ -38,10 +39,10 @@ def cpu_of(broker: Any, topic: str, lines: bytes) -> float:
 
     def is_done() -> bool:
         readings.append(max(proc.cpu_seconds(broker.pid)))
-        return bool(len(readings) > 2 and readings[-1] - readings[-2] < 0.03)
+        is_resting = len(readings) > 2 and readings[-1] - readings[-2] < 0.03
+        return bool(is_resting and Api(broker).get(f"/topics/{topic}").get("merging", {"lag": 0})["lag"] == 0)
 
     until(is_done, "the index", 3600, pause=0.5)
-    assert Api(broker).get(f"/topics/{topic}").get("merging", {"lag": 0})["lag"] == 0
     return float(readings[-1] - readings[0])
 
 
@@ -54,6 +55,16 @@ def cost(run: Any, given: Any) -> Figures:
         yield f"{engine or 'indexed'}: µs of CPU for a record", costs[-1] / given.records * 1e6
         if engine:
             yield f"{engine}: × indexed", costs[-1] / costs[0]
+
+
+def aggregated(run: Any, given: Any) -> Figures:
+    """The producer's time counts too."""
+    api, lines = Api(run.broker), changes(0, given.records, given.keys)
+    api.post("/topics", {"topic": "t", "partitions": 4, "configs": KEYED | {"strom.merge": ENGINES[-1]}}, 201)
+    before = os.times()
+    served = cpu_of(run.broker, "t", lines)
+    own = sum(os.times()[2:4]) - sum(before[2:4])
+    yield feature_goals.MERGED_CHANGE, (served + own) / given.records * 1e6
 
 
 @contextlib.contextmanager

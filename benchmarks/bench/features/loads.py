@@ -1,21 +1,19 @@
-"""Loading orders into a keyed table: a CSV file with `strom table load`, and a frame with `strom.write` beside confluent-kafka.
+"""Loading and exporting orders: CSV files beside DuckDB, and a frame with `strom.write` beside confluent-kafka.
 
-Each figure has a new broker.
+Each load has a new broker.
 """
 # The libraries of the benchmarks and tests are not typed.
 # mypy: disable-error-code="import-not-found,no-untyped-call"
 import contextlib
-import csv
 import functools
 import json
 import os
-import random
 import subprocess
 import time
 from collections.abc import Iterator
-from datetime import UTC, datetime
-from typing import Any
+from typing import Any, NamedTuple
 
+import duckdb
 import pyarrow
 import strom
 from confluent_kafka import Producer
@@ -24,9 +22,26 @@ from confluent_kafka.schema_registry.avro import AvroSerializer
 from confluent_kafka.serialization import MessageField, SerializationContext
 
 from .. import clusters, feature_goals, proc
-from ..orders import AVRO, Order, order
+from ..orders import AVRO, COUNTRIES, NOW, STATUSES
 from . import SERVED, Figures
 from .rows import KEY, orders
+
+KEYED = ("--primary-key", "id")
+# The fields of an order in SQL, from its number `i` and random `bits`. A wide file repeats all but the first with other bits.
+# Its times have no zone, which would make DuckDB several times slower.
+FIELDS = {
+    "customer": "printf('customer-%06d', {bits} % 999983)", "product": "printf('SKU-%05d', ({bits} >> 20) % 4999)",
+    "quantity": "1 + ({bits} >> 34) % 9", "price": "({bits} >> 38) % 50000 / 100",
+    "country": f"{COUNTRIES}[1 + ({{bits}} >> 54) % 10]", "status": f"{STATUSES}[1 + {{bits}} % 4]",
+    "created": f"strftime(epoch_ms({NOW} + 3 * i + {{bits}} % 3), '%Y-%m-%d %H:%M:%S.%g')"}
+
+
+class Cost(NamedTuple):
+    """CPU seconds, of which the broker's include its work on an index, and the command's peak memory."""
+
+    command: float
+    broker: float
+    peak_mib: float
 
 
 @contextlib.contextmanager
@@ -40,41 +55,72 @@ def broker(run: Any) -> Iterator[Any]:
 
 
 @functools.cache
-def csv_file(place: str, count: int) -> str:
-    rng = random.Random(1)
-    with open(path := f"{place}/orders-{count}.csv", "w", newline="", encoding="ascii") as file:
-        writer = csv.writer(file)
-        writer.writerow(Order._fields)
-        for number in range(count):
-            *fields, created = order(rng, number)
-            writer.writerow([*fields, datetime.fromtimestamp(created / 1000, UTC).isoformat(timespec="milliseconds")])
+def csv_file(place: str, count: int, columns: int = 8) -> str:
+    fields = [f"{sql.format(bits=f'(hash(i, {turn}) >> 1)::bigint')} AS {name}{turn or ''}" for turn in range(columns) for name, sql in FIELDS.items()]
+    path = f"{place}/orders-{count}-{columns}.csv"
+    duckdb.connect().execute(f"COPY (SELECT 1000000000 + i AS id, {', '.join(fields[:columns - 1])} FROM range({count}) AS t(i)) TO '{path}'")
     return path
 
 
-def loaded(run: Any, count: int) -> tuple[float, float, float]:
-    """The CPU seconds of the command and of the broker, with its work on the index, and the command's peak in MiB."""
-    words = ["table", "load", "orders", csv_file(run.place, count), "--primary-key", "id"]
+def cost(node: Any, *words: str, output: str = os.devnull) -> Cost:
+    """Runs `strom table`, and waits until the broker rests."""
+    before, times, peak = proc.cpu_clock(node.pid), os.times(), 0.0
+    with open(output, "wb") as file, subprocess.Popen([node.program, "table", *words, "-b", node.bootstrap], stdout=file) as command:
+        # The peak that wait4 reports would include this process, from which the command was forked.
+        while command.poll() is None:
+            with contextlib.suppress(RuntimeError, OSError):
+                peak = proc.memory(command.pid)["peak_mib"]
+            time.sleep(0.01)
+    assert command.returncode == 0, f"table {words[0]} has failed"
+    after = os.times()
+    proc.await_rest([node.pid], 600)
+    own = after.children_user + after.children_system - times.children_user - times.children_system
+    return Cost(own, proc.cpu_clock(node.pid) - before, peak)
+
+
+def shares(name: str, found: Cost) -> Figures:
+    yield f"{name}: the command", found.command
+    yield f"{name}: the broker", found.broker
+
+
+def duckdb_seconds(database: str, statement: str) -> float:
+    """DuckDB keeps its table in a file too, and like the command it starts anew for each job."""
+    with duckdb.connect(database) as connection:
+        before = time.process_time()
+        connection.execute(statement)
+    return time.process_time() - before
+
+
+def files(run: Any, given: Any) -> Figures:
+    """Loads a file into a table without a key, and writes that table to a file again."""
+    path, export, database = csv_file(run.place, given.orders, given.columns), f"{run.place}/export.csv", f"{run.place}/orders.duckdb"
     with broker(run) as node:
-        before, times, peak = proc.cpu_clock(node.pid), os.times(), 0.0
-        with subprocess.Popen([node.program, *words, "-b", node.bootstrap], stdout=subprocess.DEVNULL) as command:
-            # The peak that wait4 reports would include this process, from which the command was forked.
-            while command.poll() is None:
-                with contextlib.suppress(RuntimeError, OSError):
-                    peak = proc.memory(command.pid)["peak_mib"]
-                time.sleep(0.01)
-        assert command.returncode == 0, "the load has failed"
-        after = os.times()
-        proc.await_rest([node.pid])
-        own = after.children_user + after.children_system - times.children_user - times.children_system
-        return own, proc.cpu_clock(node.pid) - before, peak
+        own = cost(node, "load", "orders", path), cost(node, "read", "orders", "--csv", output=export)
+    with open(export, "rb") as file:
+        assert sum(1 for _ in file) == 1 + given.orders, "rows are missing"
+    peers = [duckdb_seconds(database, each) for each in (f"CREATE TABLE orders AS FROM '{path}'", f"COPY orders TO '{export}'")]
+    os.remove(database)
+    for title, found, peer in zip((feature_goals.LOAD, feature_goals.EXPORT), own, peers):
+        yield from feature_goals.beside(name := title.format(given.columns), found.command + found.broker, peer)
+        yield from shares(name, found)
 
 
-def file(run: Any, given: Any) -> Figures:
-    command, served, small = loaded(run, given.orders)
-    yield "CPU of the command, s", command
-    yield "CPU of the broker, s", served
-    yield "CPU of both, s", command + served
-    yield from feature_goals.beside(feature_goals.LOAD_MEMORY, loaded(run, 10 * given.orders)[2], small)
+def keyed_load(run: Any, count: int) -> Cost:
+    with broker(run) as node:
+        return cost(node, "load", "orders", csv_file(run.place, count), *KEYED)
+
+
+def keyed(run: Any, given: Any) -> Figures:
+    found = keyed_load(run, given.orders)
+    yield feature_goals.KEYED_LOAD, found.command + found.broker
+    yield from shares(feature_goals.KEYED_LOAD, found)
+
+
+def memory(run: Any, given: Any) -> Figures:
+    """The release is no peer here, and would take minutes."""
+    if run.broker.name != feature_goals.RELEASE:
+        large, small = (keyed_load(run, count).peak_mib for count in (10 * given.orders, given.orders))
+        yield from feature_goals.beside(feature_goals.LOAD_MEMORY, large, small)
 
 
 def produce(node: Any, rows: list[dict[str, Any]]) -> None:
