@@ -9,10 +9,12 @@ value except bytes and UUIDs. The broker then checks the values, and encodes the
 from __future__ import annotations
 
 import base64
+import itertools
 import json
 import re
+import struct
 import unicodedata
-from typing import Any, Iterable, Iterator, List, Mapping, Sequence, Tuple
+from typing import Any, Iterable, Iterator, List, Mapping, Optional, Sequence, Tuple
 
 import pyarrow
 from pyarrow import compute, types
@@ -31,7 +33,8 @@ _SPELLINGS = {"ä": "ae", "æ": "ae", "ö": "oe", "œ": "oe", "ø": "oe", "ü": 
 #: The types of columns that keep each digit of a number.
 _EXACT = ("long", "decimal", "string")
 _TEXT = pyarrow.string()
-_CONTROLS = r"\x00-\x1f"
+#: The bytes that need no escape in a string.
+_PLAIN = bytes(range(32, 256)).translate(None, b'"\\')
 
 
 def field_name(name: str) -> str:
@@ -63,7 +66,7 @@ def column_of(name: str, columns: Sequence[Column]) -> Tuple[str, Column]:
 
 
 def pages(batches: Iterable[Any], names: Sequence[str], columns: Sequence[Column], verb: str) -> Iterator[Any]:
-    """Yields arrays with a change for each row, such as `{"insert":{"id":1}}`. Each fits into a call, unless it has only one row."""
+    """Yields arrays with a change for each row, such as `{"insert":{"id":1}},`. Each fits into a call, unless it has only one row."""
     held: List[Any] = []
     rows = size = before = 0
     for batch in batches:
@@ -73,7 +76,7 @@ def pages(batches: Iterable[Any], names: Sequence[str], columns: Sequence[Column
         for first in range(0, len(batch), step):
             # The copy has no offset, and none of the other rows' bytes.
             arrays = [pyarrow.concat_arrays([batch.column(name).slice(first, step)]) for name in names]
-            for changes in _halved(_joined(f'{{"{verb}":{{', *_members(names, arrays, columns), "}}")):
+            for changes in _halved(_joined(f'{{"{verb}":{{', *_members(names, arrays, columns), "}},")):
                 if held and (rows + len(changes) > MAX_ROWS or size + changes.nbytes > MAX_PAGE_BYTES):
                     yield pyarrow.concat_arrays(held)
                     held, rows, size = [], 0, 0
@@ -103,7 +106,14 @@ def value_texts(batch: Any, names: Sequence[str], columns: Sequence[Column]) -> 
 
 def listed(changes: Any) -> bytes:
     """The changes with commas between them."""
-    return bytes(compute.binary_join(pyarrow.ListArray.from_arrays([0, len(changes)], changes), ",")[0].as_buffer())
+    return _bytes(changes)[:-1]
+
+
+def _bytes(texts: Any) -> bytes:
+    """The texts of an array, which lie one after the other in its buffer."""
+    _, offsets, data = texts.buffers()
+    start, end = (struct.unpack_from("i", offsets, 4 * (texts.offset + index))[0] for index in (0, len(texts)))
+    return bytes(data[start:end]) if end > start else b""
 
 
 def _halved(changes: Any) -> List[Any]:
@@ -113,21 +123,36 @@ def _halved(changes: Any) -> List[Any]:
 
 def _joined(*parts: Any) -> Any:
     """Null where a part is null."""
-    return compute.binary_join_element_wise(*parts, "")
+    # Each part costs time for each row, so neighbouring constants become one.
+    runs = (["".join(run)] if is_constant else list(run) for is_constant, run in itertools.groupby(parts, lambda part: isinstance(part, str)))
+    return compute.binary_join_element_wise(*itertools.chain(*runs), "")
 
 
 def _members(names: Sequence[str], arrays: Sequence[Any], columns: Sequence[Column]) -> Iterator[Any]:
     for position, (name, array) in enumerate(zip(names, arrays)):
         spelling, column = column_of(name, columns)
         yield "," * bool(position) + json.dumps(spelling) + ":"
-        yield _texts(array, name, column).fill_null("null")
+        if not array.null_count and (parts := _string_parts(array)):
+            yield from parts
+        else:
+            yield _texts(array, name, column).fill_null("null")
+
+
+def _string_parts(array: Any) -> Optional[Tuple[str, Any, str]]:
+    """The JSON strings of texts or times, as what comes before each value, the values, and what follows; None for other types."""
+    kind = array.type
+    if is_text(kind):
+        return '"', _escaped(array.cast(_TEXT)), '"'
+    if types.is_timestamp(kind):
+        return '"', array.view(pyarrow.timestamp(kind.unit)).cast(_TEXT), 'Z"' if kind.tz else '"'
+    return ('"', array.cast(_TEXT), '"') if types.is_date(kind) or types.is_time(kind) else None
 
 
 def _texts(array: Any, name: str, column: Column) -> Any:
     """The JSON of each value, or null."""
     kind, parts = array.type, column.get("fields") or [{}]
-    if is_text(kind):
-        return _quoted(array.cast(_TEXT))
+    if strings := _string_parts(array):
+        return _joined(*strings)
     if types.is_integer(kind) or types.is_boolean(kind):
         return array.cast(_TEXT)
     if types.is_decimal(kind):
@@ -139,10 +164,6 @@ def _texts(array: Any, name: str, column: Column) -> Any:
         # Only a missing value puts NaN into a column of another type.
         floats = array if kind.bit_width > 16 else array.cast(pyarrow.float32())
         return compute.if_else(compute.is_nan(floats), None, _numbers(floats))
-    if types.is_timestamp(kind):
-        return _joined('"', array.view(pyarrow.timestamp(kind.unit)).cast(_TEXT), 'Z"' if kind.tz else '"')
-    if types.is_date(kind) or types.is_time(kind):
-        return _joined('"', array.cast(_TEXT), '"')
     if is_bytes(kind) or is_uuid(kind):
         spell = str if is_uuid(kind) else base64.b64encode
         return _joined('"', pyarrow.array([None if value is None else spell(value) for value in array.to_pylist()], _TEXT), '"')
@@ -156,20 +177,18 @@ def _texts(array: Any, name: str, column: Column) -> Any:
     if types.is_map(kind):
         entries = array.cast(pyarrow.list_(pyarrow.struct([kind.key_field, kind.item_field])))
         keys, values = entries.flatten().flatten()
-        return _joined("{", _regrouped(_joined(_quoted(keys.cast(_TEXT)), ":", _texts(values, name, parts[-1]).fill_null("null")), entries), "}")
+        return _joined("{", _regrouped(_joined('"', _escaped(keys.cast(_TEXT)), '":', _texts(values, name, parts[-1]).fill_null("null")), entries), "}")
     if is_list(kind):
         return _joined("[", _regrouped(_texts(array.flatten(), name, parts[0]).fill_null("null"), array), "]")
     raise unsupported(name, kind)
 
 
-def _quoted(texts: Any) -> Any:
-    def has(letters: str) -> bool:
-        return bool(compute.any(compute.match_substring_regex(texts, f"[{letters}]")).as_py())
-
-    if has(r'"\\' + _CONTROLS):
-        for letter in ["\\", '"', *map(chr, range(32 if has(_CONTROLS) else 0))]:
-            texts = compute.replace_substring(texts, letter, json.dumps(letter)[1:-1])
-    return _joined('"', texts, '"')
+def _escaped(texts: Any) -> Any:
+    letters = set(_bytes(texts).translate(None, _PLAIN).decode()) if len(texts) else set()
+    # The backslash has the highest code among them, and must come first.
+    for letter in sorted(letters, reverse=True):
+        texts = compute.replace_substring(texts, letter, json.dumps(letter)[1:-1])
+    return texts
 
 
 def _numbers(array: Any) -> Any:

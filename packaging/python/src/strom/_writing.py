@@ -20,8 +20,6 @@ _OF_RECORDS = ("__partition", "__leader_epoch", "__offset", "__timestamp", "__ke
                "__schema_id", "__error", "__schema_name")
 #: A call may have 16 MiB, of which its transaction needs a little.
 _MAX_ROW_BYTES = 15 << 20
-#: Parsing these for each row would keep the broker waiting for the next call.
-_WRITTEN = re.compile(rb'(?:\{"partition":\d+,"offset":\d+,"written":true,"error":null\},)+')
 
 
 def write(url: Optional[str] = None, topic: str = "", rows: Any = None, *, primary_key: Union[None, str, Sequence[str]] = None,
@@ -127,7 +125,8 @@ class _Import:
         return self._created is not None
 
     def _call(self, method: str, path: str, body: Optional[bytes], **query: object) -> bytes:
-        headers = {**self._broker.headers, "Content-Type": "application/json"}
+        # Parsing an outcome for each row would keep the broker waiting for the next call.
+        headers = {**self._broker.headers, "Content-Type": "application/json", "Prefer": "return=minimal"}
         return call(self._broker.url + path, query, body, headers, self._timeout, context=self._broker.context, method=method)[0]
 
     def _ask(self, method: str, path: str, body: object = None, **query: object) -> Any:
@@ -266,7 +265,7 @@ class _Import:
             if is_trial:
                 self._call("POST", f"{self._path}/rows/preview", b'{"rows":[%b]}' % text)
                 return
-            answer = self._noted(_WRITTEN.sub(b"", self._call("POST", f"{self._path}/rows", body, topicId=self._table["topicId"])))
+            answer = self._noted(self._call("POST", f"{self._path}/rows", body, topicId=self._table["topicId"]))
         except ApiError as error:
             named = re.match(r"rows\[(\d+)\]: ", str(error))
             if not named and error.status != 422:
@@ -274,7 +273,7 @@ class _Import:
             number, reason = (int(named[1]), str(error)[named.end():]) if named else (self._first_refused(page), str(error))
             raise ApiError(error.status, f"row {first + number}{origin}: {re.sub('^field ', 'column ', reason)}") from None
         self._transaction = answer.get("transaction", self._transaction)
-        for record in answer["records"]:
+        for record in answer.get("records", ()):
             if not record["written"]:
                 raise ApiError(207, f"the rows {first} to {first + len(page) - 1}{origin} could not all be written: {record['error']}")
 
