@@ -89,7 +89,7 @@ arm: dependencies .build-arm/sysroot/destination.json ## Cross-compiles a quick 
 test-arm: $(if $(STROM),,program) arm clients ## Tests that build under QEMU, alone and in a cluster with the native one.
 	$(PYTEST) compat-tests/system/platforms/test_arm.py -m long $(ARGS)
 
-microbench: ## Checks how often the steps of a Produce and a Fetch allocate memory.
+microbench: ## Checks how often the steps of a Produce, a Fetch and an insert allocate memory.
 	$(RELEASE_BUILD) --product Microbenchmarks
 	$(RELEASE)/Microbenchmarks
 

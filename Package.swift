@@ -136,7 +136,7 @@ let table: [Row] = [
     .program("MessageCompiler", in: "Tools/MessageCompiler", imports: "Syscalls"),
     .program("SchemaProbe", in: "Tools/SchemaProbe", imports: "Encoding Syscalls Formats/Schemas/*"),
     .program("LakeProbe", in: "Tools/LakeProbe", imports: "Encoding Bytes Syscalls Configuration Formats/* KafkaProtocol ObjectStorage"),
-    .program("Microbenchmarks", in: "Tools/Microbenchmarks", imports: "CAllocations Bytes Syscalls Telemetry Security Configuration KafkaProtocol KafkaMessages EventLoop LogEngine/* Cluster/* KafkaGateway GatewayNetwork"),
+    .program("Microbenchmarks", in: "Tools/Microbenchmarks", imports: "CAllocations Bytes Syscalls Telemetry Security Configuration KafkaProtocol KafkaMessages EventLoop LogEngine/* Cluster/* KafkaGateway GatewayNetwork Encoding Formats/Schemas/* Fields LakeColumns RecordText KeyedTables TableWriting"),
     .program("Simulate", in: "Tools/Simulate", imports: "Syscalls SimulationCore Simulation"),
 
     // What several test targets share, and import with @testable. These are test targets too, but have no tests.
