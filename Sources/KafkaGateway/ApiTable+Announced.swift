@@ -68,9 +68,4 @@ extension ConnectionInfo {
     var isFromPeer: Bool { clientSoftwareName == Peers.softwareName }
 
     var isFromStrom: Bool { isFromPeer || clientSoftwareName == "strom" }
-
-    /// Whether the client is librdkafka, under its own name or that of a binding.
-    var isFromLibrdkafka: Bool {
-        clientSoftwareName.contains("rdkafka") || clientSoftwareName.hasPrefix("confluent-kafka-")
-    }
 }

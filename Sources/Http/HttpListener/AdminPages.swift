@@ -244,6 +244,8 @@ extension MetricsPage {
         sample(value: Int64(report.connectionsOpened))
         begin(Metrics.connectionsClosed)
         for (reason, count) in report.connectionsClosed { sample(reason, value: Int64(count)) }
+        begin(Metrics.nudges)
+        for (kind, count) in report.nudges.sorted(by: <) { sample(kind, value: Int64(count)) }
     }
 
     /// Errors and pauses.

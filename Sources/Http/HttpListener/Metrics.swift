@@ -50,6 +50,9 @@ package enum Metrics {
     static let connectionsClosed: Metric = Metric(
         "strom_connections_closed_total", .counter, by: "reason",
         help: "Connections that the broker has closed or refused. Its log names the clients.")
+    static let nudges: Metric = Metric(
+        "strom_client_nudges_total", .counter, by: "kind",
+        help: "Responses that were to lead a client away from a silent broker: `hint`, `refusal` or `rebootstrap`.")
     static let memory = Metric(
         "strom_memory_bytes", .gauge, by: "account",
         help: "Memory that the broker uses for its clients, by purpose.")
@@ -245,7 +248,7 @@ package enum Metrics {
             throttleSeconds,
             clientRequests, clientRequestBytes, clientReplyBytes, clientSeconds,
             clientThrottleSeconds,
-            connections, connectionsOpened, connectionsClosed,
+            connections, connectionsOpened, connectionsClosed, nudges,
             memory, memoryCeiling, memoryStateCeiling, memoryInFlight, memoryLimit, residentMemory,
             processorSeconds, startTime, openFiles, maxOpenFiles, syncSeconds, journalSyncs,
             journalBytes, diskFault, diskCordoned, diskTotal,

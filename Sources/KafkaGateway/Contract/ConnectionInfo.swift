@@ -70,6 +70,10 @@ package final class ConnectionInfo {
     var redirections: [Uuid: (count: Int, time: Instant)] = [:]
     /// The producer whose transaction a switch has failed, in the epoch that it must give up.
     var refusedProducer: ProducerIdentity?
+    /// The round of ``ClientNudges`` in which it has begun, or has last had its turn.
+    var nudgedRound: Int = 0
+    /// Whether its next Metadata response is to send the client back to its bootstrap servers.
+    var mustRebootstrap: Bool = false
     /// How many earlier requests were waiting when the present one began.
     package var waitCount: Int = 0
     /// The fetch session of the follower that replicates over this connection.
@@ -80,8 +84,12 @@ package final class ConnectionInfo {
     package var nextWatched: [ObjectIdentifier]? { fetched?.watched }
     /// What the client's ApiVersions said of itself (KIP-511); empty before.
     package var clientSoftwareName = "" {
-        didSet { producerLimits = ProducerLimits(of: clientSoftwareName) }
+        didSet {
+            library = ClientLibrary(software: clientSoftwareName)
+            producerLimits = ProducerLimits(of: library)
+        }
     }
+    private(set) var library: ClientLibrary?
     /// What the client's ApiVersions said of itself (KIP-511); empty before.
     package var clientSoftwareVersion = ""
 

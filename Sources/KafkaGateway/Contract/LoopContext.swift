@@ -38,6 +38,7 @@ package final class LoopContext {
     /// Changes with ``image`` and when the broker becomes stale: a client may then lose the right to read a replica here.
     private(set) var routingVersion: Int = 0
     private(set) var recentlyFenced = RecentlyFenced()
+    var nudges: ClientNudges
     /// This broker's rack while the cluster has topics that can be relayed; the records of those are then counted.
     private(set) var zone: String?
     /// Whether the broker has begun to take part in the cluster.
@@ -118,6 +119,7 @@ package final class LoopContext {
         self.quotas = quotas
         self.mailbox = mailbox
         self.image = image
+        nudges = ClientNudges { broker.silence.unansweringBrokers }
         configuration = broker.core.settings.configuration(in: image)
         zone = image.usesWals ? configuration.rack : nil
         hasJoined = broker.isServing
@@ -133,6 +135,11 @@ package final class LoopContext {
     /// How many loops there are: as many as cores, where nothing else is said.
     package static func loops(of configuration: BrokerConfiguration) -> Int {
         configuration.loops > 0 ? configuration.loops : Machine.processors
+    }
+
+    /// How many nudges the loop has given, by the name of their kind.
+    package var nudgeCounts: [String: Int] {
+        Dictionary(uniqueKeysWithValues: ClientNudges.Nudge.allCases.map { ($0.rawValue, nudges.counts[$0] ?? 0) })
     }
 
     /// Whether clients can use the broker.
@@ -232,7 +239,10 @@ package final class LoopContext {
         if !hasJoined { hasJoined = broker.isServing }
         guard later.offset >= image.offset else { return false }
         let areOthers = settings(in: later) != settings(in: image)
-        if hasMetadata { recentlyFenced.note(from: image, to: later, at: now) }
+        if hasMetadata {
+            recentlyFenced.note(from: image, to: later, at: now)
+            nudges.note(from: image, to: later, in: self)
+        }
         image = later
         zone = later.usesWals ? configuration.rack : nil
         if !hasMetadata { hasMetadata = broker.isCaughtUp(in: later) }

@@ -22,7 +22,7 @@ struct VirtualBrokers {
     /// Finds the ways to the brokers at these addresses; nil if the client has asked for neither a zone nor lanes.
     init?(for addresses: @autoclosure () -> [NodeAddress], in context: RequestContext) {
         let (connection, image) = (context.connection, context.image)
-        guard let route = connection.route, route.zone != nil || route.lanes > 1,
+        guard let route = connection.route, route.asksForVirtualBrokers,
             image.allowsVirtualBrokers,
             !image.brokers.keys.contains(where: { VirtualBroker(id: $0) != nil })
         else { return nil }
@@ -91,14 +91,9 @@ struct VirtualBrokers {
 
 extension ConnectionInfo {
     /// Whether the client is librdkafka 2.10 or later; earlier versions confuse brokers that have the same address.
-    fileprivate var knowsLanes: Bool {
-        guard isFromLibrdkafka else { return false }
-        // A binding names its own version first, as in `1.3.0-librdkafka-2.10.0`.
-        let words: [Substring] = clientSoftwareVersion.split(separator: "-")
-        let own: Int = words.firstIndex { $0.hasSuffix("rdkafka") }.map { $0 + 1 } ?? 0
-        let numbers: [Int] = (words.dropFirst(own).first ?? "").split(separator: ".").map {
-            Int($0.drop { $0 == "v" }) ?? 0
-        }
-        return !numbers.lexicographicallyPrecedes([2, 10])
-    }
+    fileprivate var knowsLanes: Bool { isFromLibrdkafka && hasLibraryVersion(atLeast: [2, 10]) }
+}
+
+extension ClientRoute {
+    var asksForVirtualBrokers: Bool { zone != nil || lanes > 1 }
 }

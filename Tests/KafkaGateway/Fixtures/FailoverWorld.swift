@@ -3,6 +3,7 @@ import ClusterBroker
 import ClusterController
 import ClusterMetadata
 import ClusterPeers
+import Configuration
 import KafkaMessages
 import Syscalls
 import Testing
@@ -21,8 +22,8 @@ final class FailoverWorld {
     private let network = ProbeNetwork()
     private let epoch: Int64
 
-    init() throws {
-        api = try ApiWorld(network: network)
+    init(_ configure: (inout BrokerConfiguration) -> Void = { _ in }) throws {
+        api = try ApiWorld(network: network, configure)
         let controller = api.broker.controller
         let now = api.context.wallTime
         let endpoint = Endpoint(name: "PLAINTEXT", host: "two", port: 1, securityProtocol: 0)

@@ -26,6 +26,7 @@ package enum ApiVersions: Api {
         }
         context.connection.clientSoftwareName = kept(request.clientSoftwareName)
         context.connection.clientSoftwareVersion = kept(request.clientSoftwareVersion)
+        context.connection.nudgedRound = context.loop.nudges.round
         // The target serves nearly all requests, so it also says which versions there are.
         if let line = context.connection.line { return line.pass(frame.bytes, in: context) }
         var response = response(to: context)

@@ -78,8 +78,7 @@ package enum JoinGroup: Api {
     private static func minInitialDelayMs(_ context: RequestContext) -> Int64 {
         let client = context.connection
         let joinsEarly =
-            client.clientSoftwareName == "kafka-python"
-            && client.clientSoftwareVersion.hasPrefix("3.")
+            client.library == .kafkaPython && client.clientSoftwareVersion.hasPrefix("3.")
         return joinsEarly && context.loop.configuration.groups.initialRebalanceDelayMs == 0
             ? 3000 : 0
     }

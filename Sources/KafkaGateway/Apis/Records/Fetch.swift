@@ -1,3 +1,4 @@
+import Bytes
 import ClusterBroker
 import ClusterMetadata
 import ClusterReplication
@@ -52,6 +53,7 @@ package enum Fetch: Api {
             return .reply(refusal(error, in: context))
         case .begun(let step):
             guard context.throttleMs == 0 else { return .reply(putOff(step, in: context)) }
+            if context.awaitsNudge, let reply = nudge(request, step, in: context) { return .reply(reply) }
             if isIncremental { isKnown = last?.recognize(step.targets) == true }
             let partitions: FetchedPartitions =
                 (isKnown ? last : nil)
@@ -59,6 +61,20 @@ package enum Fetch: Api {
             var pending = Pending(request, step, partitions, in: context)
             return pending.finish(in: context.loop).map(Outcome.reply) ?? .wait(pending)
         }
+    }
+
+    /// Answers a consumer at once, with a refusal for one partition, if ``ClientNudges`` has that for it.
+    private static func nudge(
+        _ request: FetchRequest, _ step: FetchSessions.FetchStep, in context: RequestContext
+    ) -> Reply? {
+        let loop: LoopContext = context.loop
+        guard replicaID(request, version: context.version) < 0, let nudge = loop.nudges.planned(for: context),
+            !step.targets.isEmpty
+        else { return nil }
+        let topics: [Uuid] = Set(step.targets.map(\.topic)).compactMap { try? loop.find($0).get().id }
+        guard !loop.nudges.take(nudge, about: topics, in: context).isEmpty else { return nil }
+        var pending: Pending = Pending(request, step, FetchedPartitions(step.targets, loop.memory.ledger), in: context)
+        return pending.refuseFirst(in: loop)
     }
 
     /// Reads the metadata log for another node (KIP-595).
@@ -234,6 +250,13 @@ extension Fetch {
                 missing.begin(with: minBytes - reading.byteCount)
                 if partitions.watch(limits, in: loop) { return nil }
             }
+        }
+
+        /// Answers with no records, and a refusal for the first partition; the partitions must not have been read before.
+        mutating func refuseFirst(in loop: LoopContext) -> Reply {
+            var reading: FetchReading = partitions.read(step.targets, limits, in: loop)
+            reading.refuseFirst()
+            return answer(reading, in: loop)
         }
 
         private mutating func stillLacksBytes(in loop: LoopContext) -> Bool {

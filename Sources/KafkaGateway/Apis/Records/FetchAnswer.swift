@@ -62,7 +62,7 @@ struct FetchAnswer {
                     in: try? context.loop.find(target.topic).get(), target.partition)
             }
         }
-        if context.version >= 16,
+        if context.version >= 16, part.error != .none, !part.isNudge,
             let leader = context.leader(
                 after: part.error, target.topic, target.partition,
                 addingTo: &response.nodeEndpoints)

@@ -45,6 +45,8 @@ struct FetchReading {
         var isPostponed = false
         /// Whether ``Limits/catchUpBytes`` applies to it.
         var isCatchingUp = false
+        /// Whether its error is only to make the client ask for metadata, so that no leader is named.
+        var isNudge: Bool = false
         /// Nil unless its batches may need one.
         var gap: GapBatch?
 
@@ -238,6 +240,12 @@ extension FetchReading {
             room -= longer?.count ?? 0
             return longer
         }
+    }
+
+    /// Puts a nudge in the place of the first partition, and leaves all records to the next fetch.
+    mutating func refuseFirst() {
+        for index in parts.indices { shorten(index, to: nil, error: parts[index].error) }
+        parts[0] = Part(error: .notLeaderOrFollower, isNudge: true)
     }
 
     /// Gives a partition fewer of its batches than were read, or an error in their place.

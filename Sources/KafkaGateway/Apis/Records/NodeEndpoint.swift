@@ -5,7 +5,7 @@ import KafkaMessages
 import KafkaProtocol
 import Relaying
 
-/// A leader's address in a response to Fetch or Produce (KIP-951).
+/// A broker's address in a response to Metadata, or to Fetch or Produce (KIP-951).
 protocol NodeEndpoint {
     var nodeId: Int32 { get set }
     var host: String { get set }
@@ -15,7 +15,18 @@ protocol NodeEndpoint {
     init()
 }
 
+extension NodeEndpoint {
+    init(_ address: NodeAddress) {
+        self.init()
+        nodeId = address.id
+        host = address.host
+        port = address.port
+        rack = address.rack
+    }
+}
+
 extension FetchResponse.NodeEndpoints: NodeEndpoint {}
+extension MetadataResponse.Brokers: NodeEndpoint {}
 extension ProduceResponse.NodeEndpoints: NodeEndpoint {}
 
 extension RequestContext {
@@ -37,12 +48,7 @@ extension RequestContext {
                 virtualBrokers?.address(of: leader.id, for: partition, of: topic.id) ?? address
         }
         if !endpoints.contains(where: { $0.nodeId == address.id }) {
-            var endpoint = Endpoint()
-            endpoint.nodeId = address.id
-            endpoint.host = address.host
-            endpoint.port = address.port
-            endpoint.rack = address.rack
-            endpoints.append(endpoint)
+            endpoints.append(Endpoint(address))
         }
         return (address.id, leader.epoch)
     }

@@ -48,6 +48,9 @@ package enum Produce: Api {
     ) -> Outcome {
         do throws(ProduceRefusal) {
             guard -1...1 ~= request.acks else { throw ProduceRefusal(.invalidRequiredAcks) }
+            if context.awaitsNudge, takeRefusal(of: request, frame.bytes, in: context) {
+                throw ProduceRefusal(.notLeaderOrFollower)
+            }
             guard let producer = try transactionalProducer(of: request, frame.bytes, context)
             else { return append(request, on: .plain, frame: &frame, in: context) }
             return begin(request, by: producer, frame: &frame, in: context)
@@ -195,7 +198,10 @@ extension Produce {
         private static let goalByteCount = 256
 
         /// The reply with the results so far.
-        func reply() -> Reply { context.reply(response) }
+        func reply() -> Reply {
+            guard context.awaitsNudge else { return context.reply(response) }
+            return context.reply(Produce.addingHint(to: response, in: context))
+        }
 
         /// Answers, or waits for the disks, when all is appended.
         fileprivate mutating func conclude() -> Outcome {

@@ -8,11 +8,7 @@ import Syscalls
 /// Java's producer has five batches of a partition in flight, which is about 300 kB/s with its default size. With
 /// idempotence, librdkafka has one batch of a partition in flight, and five requests for the whole broker.
 struct ProducerLimits {
-    private enum Library {
-        case java, librdkafka
-    }
-
-    private let library: Library?
+    private let library: ClientLibrary?
     /// The sizes of a batch that has reached the default `batch.size`, with or without compression.
     private let fullBytes: ClosedRange<Int>
     /// The full batches since the last look; nil once the producer has got its advice, or needs none.
@@ -21,14 +17,12 @@ struct ProducerLimits {
     /// A look takes the replica's lock, and a short burst needs no advice.
     private static var lookInterval: Int { 100 }
 
-    /// `software` is the name that the client has told (KIP-511).
-    init(of software: String = "") {
-        if software == "apache-kafka-java" {
-            (library, fullBytes) = (.java, 12_000...17_000)
-        } else if software == "librdkafka" || software.hasPrefix("confluent-kafka-") {
-            (library, fullBytes) = (.librdkafka, 900_000...1_010_000)
-        } else {
-            (library, fullBytes) = (nil, Int.max...Int.max)
+    init(of library: ClientLibrary? = nil) {
+        self.library = library
+        switch library {
+        case .java: fullBytes = 12_000...17_000
+        case .librdkafka: fullBytes = 900_000...1_010_000
+        case .kafkaPython, nil: fullBytes = Int.max...Int.max
         }
     }
 

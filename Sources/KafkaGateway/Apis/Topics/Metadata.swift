@@ -41,10 +41,8 @@ package enum Metadata: Api {
             replaceLeaders(in: &response.topics, by: virtualBrokers, context.image)
             addresses += virtualBrokers.addresses
         }
-        response.brokers = addresses.map { address in
-            MetadataResponse.Brokers(
-                nodeId: address.id, host: address.host, port: address.port, rack: address.rack)
-        }
+        response.brokers = addresses.map { .init($0) }
+        context.loop.nudges.amend(&response, to: request, in: context)
         if request.includeClusterAuthorizedOperations {
             response.clusterAuthorizedOperations = context.authorizedOperations(on: .cluster)
         }

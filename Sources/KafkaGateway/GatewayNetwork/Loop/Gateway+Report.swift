@@ -12,6 +12,8 @@ package struct GatewayReport: Sendable {
     package fileprivate(set) var connectionsOpened = 0
     /// How many the broker has closed, by the reason.
     package fileprivate(set) var connectionsClosed: [(reason: String, count: Int)] = []
+    /// How many clients were led away from a silent broker, by the kind of nudge.
+    package fileprivate(set) var nudges: [String: Int] = [:]
     fileprivate var clients: [Client: ClientFigures] = [:]
 
     /// The clients that have kept the loops busiest lately, the busiest first.
@@ -56,7 +58,7 @@ final class ReportInbox: Sendable {
     /// Adds the report of one loop.
     func add(
         _ apis: [ApiKey: ApiFigures], _ connections: [GatewayReport.ClientKind: Int], opened: Int,
-        _ clients: [GatewayReport.Client: ClientFigures]
+        _ clients: [GatewayReport.Client: ClientFigures], nudges: [String: Int]
     ) {
         state.withLock { state in
             for (key, figures) in apis {
@@ -67,6 +69,7 @@ final class ReportInbox: Sendable {
             }
             state.report.connections.merge(connections, uniquingKeysWith: +)
             state.report.connectionsOpened += opened
+            state.report.nudges.merge(nudges, uniquingKeysWith: +)
             state.loops += 1
         }
         state.wakeOne()
@@ -88,7 +91,7 @@ extension GatewayLoop {
         }
         memory.enterDrift()
         inbox.add(
-            meter.byKey, connections, opened: opened, meter.clients.busiest(100, at: events.now))
+            meter.byKey, connections, opened: opened, meter.clients.busiest(100, at: events.now), nudges: context.nudgeCounts)
     }
 
     /// Classifies a connection; clients choose their software names, so after 100 kinds the rest count as `other`.
