@@ -120,6 +120,7 @@ NEAREST = {
     "Sources/Services/BalanceService": "services/balance",
     "Sources/Services/Catalog": "services/lake/test_catalog.py",
     "Sources/Services/Relaying": "services/zones",
+    "Sources/KafkaGateway/Contract": "cluster/nodes/test_nudges.py",
     "Sources/KafkaGateway/Faults": "gateway/testing",
     "Sources/KafkaGateway/Relay": "services/zones",
     "Sources/Services/Deriving": "tables/keyed/test_merging.py tables/keyed/test_rescaling.py tables/keyed/test_switch.py",

@@ -52,7 +52,9 @@ package enum Metrics {
         help: "Connections that the broker has closed or refused. Its log names the clients.")
     static let nudges: Metric = Metric(
         "strom_client_nudges_total", .counter, by: "kind",
-        help: "Responses that were to lead a client away from a silent broker: `hint`, `refusal` or `rebootstrap`.")
+        help:
+            "Responses that were to lead a client away from a silent broker: `hint`, `refusal` or `rebootstrap`."
+    )
     static let memory = Metric(
         "strom_memory_bytes", .gauge, by: "account",
         help: "Memory that the broker uses for its clients, by purpose.")

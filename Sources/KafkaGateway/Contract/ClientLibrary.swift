@@ -9,7 +9,8 @@ enum ClientLibrary {
         switch software {
         case "apache-kafka-java": self = .java
         case "kafka-python": self = .kafkaPython
-        case _ where software.contains("rdkafka") || software.hasPrefix("confluent-kafka-"): self = .librdkafka
+        case _ where software.contains("rdkafka") || software.hasPrefix("confluent-kafka-"):
+            self = .librdkafka
         default: return nil
         }
     }

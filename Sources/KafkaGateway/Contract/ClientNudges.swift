@@ -43,9 +43,14 @@ final class ClientNudges {
 
     /// The first row that fits a client counts. A client without a row gets nothing.
     private static let table: [Row] = [
-        Row(library: .librdkafka, since: [2, 10], produce: .hint, fetch: .refusal, listing: .omitted),
-        Row(library: .librdkafka, since: [2, 5], produce: .hint, fetch: .refusal, listing: .portZero),
-        Row(library: .librdkafka, since: [], produce: .refusal, fetch: .refusal, listing: .portZero),
+        Row(
+            library: .librdkafka, since: [2, 10], produce: .hint, fetch: .refusal, listing: .omitted
+        ),
+        Row(
+            library: .librdkafka, since: [2, 5], produce: .hint, fetch: .refusal, listing: .portZero
+        ),
+        Row(
+            library: .librdkafka, since: [], produce: .refusal, fetch: .refusal, listing: .portZero),
         Row(library: .java, since: [4], produce: .rebootstrap, fetch: .refusal, listing: .omitted),
         Row(library: .java, since: [], produce: nil, fetch: .refusal, listing: .omitted),
         Row(library: .kafkaPython, since: [3], produce: nil, fetch: .refusal, listing: .omitted),
@@ -61,7 +66,8 @@ final class ClientNudges {
 
         /// Whether a client of these topics can leave the broker. One that still needs it would only repeat its writes.
         func frees(clientOf topics: [Uuid]) -> Bool {
-            led.isEmpty || topics.contains(where: moved.contains) && !topics.contains(where: led.contains)
+            led.isEmpty
+                || topics.contains(where: moved.contains) && !topics.contains(where: led.contains)
         }
     }
 
@@ -116,7 +122,9 @@ final class ClientNudges {
         for topic in new.topics.all {
             let before: PartitionList? = old.topics[topic.id]?.allPartitions
             for index in 0..<Int32(topic.allPartitions.count) {
-                guard let leader = topic.allPartitions.leader(of: index), leader >= 0 else { continue }
+                guard let leader = topic.allPartitions.leader(of: index), leader >= 0 else {
+                    continue
+                }
                 if leader == broker {
                     led.insert(topic.id)
                 } else if before?.leader(of: index) == broker {
@@ -127,24 +135,33 @@ final class ClientNudges {
         return (moved, led)
     }
 
-    private func isLost(_ id: Int32, _ loss: Loss, in image: MetadataImage, _ loop: LoopContext) -> Bool {
-        guard loop.now < loss.end, let broker = image.brokers[id], broker.epoch == loss.epoch else { return false }
+    private func isLost(_ id: Int32, _ loss: Loss, in image: MetadataImage, _ loop: LoopContext)
+        -> Bool
+    {
+        guard loop.now < loss.end, let broker = image.brokers[id], broker.epoch == loss.epoch else {
+            return false
+        }
         return broker.isFenced || unanswering().contains(id)
     }
 
     /// The client's row; nil if it is to be left alone, as are those that know virtual brokers.
     private func row(for context: RequestContext) -> Row? {
         let connection: ConnectionInfo = context.connection
-        guard !losses.isEmpty, context.loop.configuration.requests.nudging != .off, context.loop.isServing,
+        guard !losses.isEmpty, context.loop.configuration.requests.nudging != .off,
+            context.loop.isServing,
             connection.route?.asksForVirtualBrokers != true, let library = connection.library
         else { return nil }
-        return Self.table.first { $0.library == library && connection.hasLibraryVersion(atLeast: $0.since) }
+        return Self.table.first {
+            $0.library == library && connection.hasLibraryVersion(atLeast: $0.since)
+        }
     }
 
     /// The lost brokers that a client of these topics can do without.
     private func lost(toClientOf topics: [Uuid], in loop: LoopContext) -> [BrokerImage] {
-        losses.filter { isLost($0.key, $0.value, in: loop.image, loop) && $0.value.frees(clientOf: topics) }
-            .keys.sorted().compactMap { loop.image.brokers[$0] }
+        losses.filter {
+            isLost($0.key, $0.value, in: loop.image, loop) && $0.value.frees(clientOf: topics)
+        }
+        .keys.sorted().compactMap { loop.image.brokers[$0] }
     }
 }
 
@@ -161,7 +178,8 @@ extension ClientNudges {
         let row: Row? = row(for: context)
         let nudge: Nudge? = context.header.apiKey == .produce ? row?.produce : row?.fetch
         let loop: LoopContext = context.loop
-        guard let nudge, nudge != .rebootstrap || loop.configuration.requests.nudging == .rebootstrap,
+        guard let nudge,
+            nudge != .rebootstrap || loop.configuration.requests.nudging == .rebootstrap,
             losses.contains(where: { isLost($0.key, $0.value, in: loop.image, loop) })
         else {
             context.connection.nudgedRound = round
@@ -194,17 +212,23 @@ extension ClientNudges {
     /// Takes the lost brokers out of an answer, and completes a ``Nudge/rebootstrap``.
     ///
     /// Port 0 is only for requests that name their topics, because admin clients call every broker that is listed.
-    func amend(_ response: inout MetadataResponse, to request: MetadataRequest, in context: RequestContext) {
+    func amend(
+        _ response: inout MetadataResponse, to request: MetadataRequest, in context: RequestContext
+    ) {
         guard let row = row(for: context) else { return }
         let lost: [BrokerImage] = lost(toClientOf: response.topics.map(\.topicId), in: context.loop)
         guard !lost.isEmpty else { return }
         let ids: [Int32] = lost.map(\.id)
         response.brokers.removeAll { ids.contains($0.nodeId) }
-        if ids.contains(response.controllerId) { response.controllerId = response.brokers.first?.nodeId ?? -1 }
+        if ids.contains(response.controllerId) {
+            response.controllerId = response.brokers.first?.nodeId ?? -1
+        }
         if row.listing == .portZero, request.topics?.isEmpty == false {
             response.brokers += lost.compactMap(context.closedAddress).map { .init($0) }
         }
-        if context.connection.mustRebootstrap { response.errorCode = ErrorCode.rebootstrapRequired.rawValue }
+        if context.connection.mustRebootstrap {
+            response.errorCode = ErrorCode.rebootstrapRequired.rawValue
+        }
         context.connection.mustRebootstrap = false
     }
 }

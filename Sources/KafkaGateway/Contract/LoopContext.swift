@@ -139,7 +139,10 @@ package final class LoopContext {
 
     /// How many nudges the loop has given, by the name of their kind.
     package var nudgeCounts: [String: Int] {
-        Dictionary(uniqueKeysWithValues: ClientNudges.Nudge.allCases.map { ($0.rawValue, nudges.counts[$0] ?? 0) })
+        Dictionary(
+            uniqueKeysWithValues: ClientNudges.Nudge.allCases.map {
+                ($0.rawValue, nudges.counts[$0] ?? 0)
+            })
     }
 
     /// Whether clients can use the broker.

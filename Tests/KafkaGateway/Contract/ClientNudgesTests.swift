@@ -27,9 +27,12 @@ import Testing
         api.context.nudges = ClientNudges { [unowned self] in unanswering }
     }
 
-    private func connect(_ software: String = "librdkafka", _ version: String = "2.16.0") throws -> ConnectionInfo {
+    private func connect(_ software: String = "librdkafka", _ version: String = "2.16.0") throws
+        -> ConnectionInfo
+    {
         let address = api.connection.localAddress
-        let client = ConnectionInfo(listener: "PLAINTEXT", localAddress: address, peerAddress: address)
+        let client = ConnectionInfo(
+            listener: "PLAINTEXT", localAddress: address, peerAddress: address)
         _ = try api.ask(ApiVersions.self, version: 3, on: client) {
             $0.clientSoftwareName = software
             $0.clientSoftwareVersion = version
@@ -37,7 +40,10 @@ import Testing
         return client
     }
 
-    private func fill(_ request: inout ProduceRequest, _ topic: String = "here", acks: Int16 = -1, sequence: Int32? = nil) {
+    private func fill(
+        _ request: inout ProduceRequest, _ topic: String = "here", acks: Int16 = -1,
+        sequence: Int32? = nil
+    ) {
         let batch = api.batch(["x"]) { header in
             guard let sequence else { return }
             header.producerID = ProducerID(rawValue: 7)
@@ -51,7 +57,9 @@ import Testing
 
     /// The ports that the answer to a successful Produce gives to brokers.
     private func hint(_ client: ConnectionInfo, _ topic: String = "here") throws -> [Int32: Int32] {
-        let response = try api.ask(Produce.self, version: 10, on: client) { fill(&$0, topic, acks: 1) }
+        let response = try api.ask(Produce.self, version: 10, on: client) {
+            fill(&$0, topic, acks: 1)
+        }
         let entry = response.responses[0].partitionResponses[0]
         #expect(entry.errorCode == 0)
         #expect(entry.currentLeader.leaderId == (response.nodeEndpoints.isEmpty ? -1 : 1))
@@ -59,22 +67,28 @@ import Testing
     }
 
     private func produce(_ client: ConnectionInfo, sequence: Int32?) throws -> ErrorCode {
-        let response = try api.ask(Produce.self, version: 9, on: client) { fill(&$0, sequence: sequence) }
+        let response = try api.ask(Produce.self, version: 9, on: client) {
+            fill(&$0, sequence: sequence)
+        }
         return ErrorCode(rawValue: response.responses[0].partitionResponses[0].errorCode)
     }
 
     private func fetch(_ client: ConnectionInfo) throws -> FetchResponse.Responses.Partitions {
         var asked = FetchRequest.Topics("here", [(0, 0)])
         asked.topicId = try #require(api.context.image.topics["here"]).id
-        return try api.ask(Fetch.self, version: 16, on: client) { $0.topics = [asked] }.responses[0].partitions[0]
+        return try api.ask(Fetch.self, version: 16, on: client) { $0.topics = [asked] }.responses[0]
+            .partitions[0]
     }
 
-    private func metadata(_ client: ConnectionInfo, _ topics: [String]? = ["there"]) throws -> MetadataResponse {
+    private func metadata(_ client: ConnectionInfo, _ topics: [String]? = ["there"]) throws
+        -> MetadataResponse
+    {
         try api.ask(Metadata.self, on: client) { $0.topics = topics?.map { .init(name: $0) } }
     }
 
     /// The port at which Metadata has broker 2.
-    private func listed(_ client: ConnectionInfo, _ topics: [String]? = ["there"]) throws -> Int32? {
+    private func listed(_ client: ConnectionInfo, _ topics: [String]? = ["there"]) throws -> Int32?
+    {
         try metadata(client, topics).brokers.first { $0.nodeId == 2 }?.port
     }
 
@@ -84,8 +98,11 @@ import Testing
         var next = topic.partitions[0]
         next.leader = 1
         next.isr = [1]
-        let record = try #require(PartitionChangeRecord(from: topic.partitions[0], to: next, of: 0, topic: topic.id))
-        _ = try api.broker.controller.decide(now: api.context.wallTime) { $0.add(.partitionChange(record)) }
+        let record = try #require(
+            PartitionChangeRecord(from: topic.partitions[0], to: next, of: 0, topic: topic.id))
+        _ = try api.broker.controller.decide(now: api.context.wallTime) {
+            $0.add(.partitionChange(record))
+        }
         var image = api.broker.image
         image.brokers[2]?.heldOut = .silent
         _ = api.context.take(image)
@@ -111,7 +128,9 @@ import Testing
         #expect(held.answer?.nodeEndpoints.map(\.port) == [0])
     }
 
-    @Test func `an old idempotent producer is refused once, and nothing overtakes that batch`() throws {
+    @Test func `an old idempotent producer is refused once, and nothing overtakes that batch`()
+        throws
+    {
         let client = try connect("librdkafka", "2.0.2")
         #expect(try produce(client, sequence: 0) == .none)
         try world.fence()
@@ -123,17 +142,25 @@ import Testing
     }
 
     @Test func `producers without idempotence or without answers are never refused`() throws {
-        let (plain, unanswered) = try (connect("librdkafka", "2.0.2"), connect("librdkafka", "2.0.2"))
+        let (plain, unanswered) = try (
+            connect("librdkafka", "2.0.2"), connect("librdkafka", "2.0.2")
+        )
         try world.fence()
         #expect(try produce(plain, sequence: nil) == .none)
         #expect(throws: ApiWorld.Unanswered(isClosed: false)) {
-            try self.api.begin(Produce.self, version: 9, on: unanswered) { self.fill(&$0, acks: 0, sequence: 0) }
+            try self.api.begin(Produce.self, version: 9, on: unanswered) {
+                self.fill(&$0, acks: 0, sequence: 0)
+            }
         }
         #expect(api.context.nudges.counts.isEmpty)
     }
 
-    @Test(arguments: [("librdkafka", "2.16.0"), ("apache-kafka-java", "3.9.0"), ("kafka-python", "3.0.12")])
-    func `a consumer is refused once, and is told no leader`(software: String, version: String) throws {
+    @Test(arguments: [
+        ("librdkafka", "2.16.0"), ("apache-kafka-java", "3.9.0"), ("kafka-python", "3.0.12"),
+    ])
+    func `a consumer is refused once, and is told no leader`(software: String, version: String)
+        throws
+    {
         _ = try api.produce(api.batch(["x"]), to: "here")
         let client = try connect(software, version)
         try world.fence()
@@ -143,7 +170,8 @@ import Testing
         #expect(try fetch(client).records.byteCount > 0)
     }
 
-    @Test func `only old librdkafka finds the lost broker, at port 0, when it names topics`() throws {
+    @Test func `only old librdkafka finds the lost broker, at port 0, when it names topics`() throws
+    {
         let (old, new) = try (connect("librdkafka", "2.8.0"), connect())
         try world.fence()
         #expect(try listed(old) == 0)
@@ -160,7 +188,9 @@ import Testing
         #expect(try listed(client) == 1)
     }
 
-    @Test func `nobody is nudged for a broker whose process has ended, or with the setting off`() throws {
+    @Test func `nobody is nudged for a broker whose process has ended, or with the setting off`()
+        throws
+    {
         for nudging in [.safe, .off] as [RequestConfiguration.Nudging] {
             try begin(nudging)
             unanswering = nudging == .off ? [2] : []
@@ -173,7 +203,8 @@ import Testing
 
     @Test func `a client keeps a silent broker that may still lead its partitions`() throws {
         _ = try api.broker.controller.createTopics(
-            [NewTopic(name: "kept", assignments: [(partition: 0, brokers: [2])])], now: api.context.wallTime)
+            [NewTopic(name: "kept", assignments: [(partition: 0, brokers: [2])])],
+            now: api.context.wallTime)
         api.settle()
         let client = try connect()
         try holdOut()
@@ -205,12 +236,16 @@ import Testing
     }
 
     @Test(arguments: [false, true])
-    func `Java's producer is sent to its bootstrap servers only if that is asked for`(isAsked: Bool) throws {
+    func `Java's producer is sent to its bootstrap servers only if that is asked for`(isAsked: Bool)
+        throws
+    {
         try begin(isAsked ? .rebootstrap : .safe)
         let client = try connect("apache-kafka-java", "4.2.1")
         try world.fence()
         #expect(try produce(client, sequence: 0) == (isAsked ? .notLeaderOrFollower : .none))
-        #expect(try metadata(client).errorCode == (isAsked ? ErrorCode.rebootstrapRequired.rawValue : 0))
+        #expect(
+            try metadata(client).errorCode == (isAsked ? ErrorCode.rebootstrapRequired.rawValue : 0)
+        )
         #expect(try metadata(client).errorCode == 0)
     }
 }

@@ -53,7 +53,9 @@ package enum Fetch: Api {
             return .reply(refusal(error, in: context))
         case .begun(let step):
             guard context.throttleMs == 0 else { return .reply(putOff(step, in: context)) }
-            if context.awaitsNudge, let reply = nudge(request, step, in: context) { return .reply(reply) }
+            if context.awaitsNudge, let reply = nudge(request, step, in: context) {
+                return .reply(reply)
+            }
             if isIncremental { isKnown = last?.recognize(step.targets) == true }
             let partitions: FetchedPartitions =
                 (isKnown ? last : nil)
@@ -68,12 +70,16 @@ package enum Fetch: Api {
         _ request: FetchRequest, _ step: FetchSessions.FetchStep, in context: RequestContext
     ) -> Reply? {
         let loop: LoopContext = context.loop
-        guard replicaID(request, version: context.version) < 0, let nudge = loop.nudges.planned(for: context),
+        guard replicaID(request, version: context.version) < 0,
+            let nudge = loop.nudges.planned(for: context),
             !step.targets.isEmpty
         else { return nil }
-        let topics: [Uuid] = Set(step.targets.map(\.topic)).compactMap { try? loop.find($0).get().id }
+        let topics: [Uuid] = Set(step.targets.map(\.topic)).compactMap {
+            try? loop.find($0).get().id
+        }
         guard !loop.nudges.take(nudge, about: topics, in: context).isEmpty else { return nil }
-        var pending: Pending = Pending(request, step, FetchedPartitions(step.targets, loop.memory.ledger), in: context)
+        var pending: Pending = Pending(
+            request, step, FetchedPartitions(step.targets, loop.memory.ledger), in: context)
         return pending.refuseFirst(in: loop)
     }
 

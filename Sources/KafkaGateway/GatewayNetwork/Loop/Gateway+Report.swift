@@ -91,7 +91,8 @@ extension GatewayLoop {
         }
         memory.enterDrift()
         inbox.add(
-            meter.byKey, connections, opened: opened, meter.clients.busiest(100, at: events.now), nudges: context.nudgeCounts)
+            meter.byKey, connections, opened: opened, meter.clients.busiest(100, at: events.now),
+            nudges: context.nudgeCounts)
     }
 
     /// Classifies a connection; clients choose their software names, so after 100 kinds the rest count as `other`.
