@@ -41,7 +41,7 @@ final class ClientNudges {
         let listing: Listing
     }
 
-    /// The first row that fits a client counts. A client without a row gets nothing.
+    /// The first row that fits a client counts; a client without a row gets nothing.
     private static let table: [Row] = [
         Row(
             library: .librdkafka, since: [2, 10], produce: .hint, fetch: .refusal, listing: .omitted
@@ -64,7 +64,7 @@ final class ClientNudges {
         let moved: Set<Uuid>
         var led: Set<Uuid> = []
 
-        /// Whether a client of these topics can leave the broker. One that still needs it would only repeat its writes.
+        /// Whether a client of these topics can leave the broker; one that still needs it would only repeat its writes.
         func frees(clientOf topics: [Uuid]) -> Bool {
             led.isEmpty
                 || topics.contains(where: moved.contains) && !topics.contains(where: led.contains)
