@@ -87,7 +87,7 @@ let table: [Row] = [
     .library("ClusterTransactions", in: "Cluster/ClusterTransactions", [unchecked], imports: "Bytes Syscalls Scheduling Telemetry Configuration KafkaProtocol KafkaMessages EventLoop LogEngine ClusterMetadata ClusterReplication ClusterCoordination ClusterGroups"),
     .library("ClusterShares", in: "Cluster/ClusterShares", [unchecked], imports: "Bytes Syscalls Telemetry Configuration KafkaProtocol KafkaMessages LogEngine ClusterMetadata ClusterReplication ClusterCoordination"),
     .library("ClusterBroker", in: "Cluster/ClusterBroker", [unchecked, small], imports: "Bytes Encoding Syscalls Scheduling Telemetry Security Configuration Raft KafkaProtocol KafkaMessages EventLoop LogEngine ClusterMetadata ClusterPeers ClusterController ClusterReplication ClusterRaft ClusterCoordination ClusterGroups ClusterTransactions ClusterShares"),
-    .library("MergeEngines", in: "Tables/MergeEngines", [unchecked], imports: "Encoding Configuration Formats/Schemas/* KafkaProtocol Fields"),
+    .library("MergeEngines", in: "Tables/MergeEngines", [unchecked], imports: "Bytes Encoding Configuration Formats/Schemas/* KafkaProtocol Fields"),
     .library("Filtering", in: "Tables/Filtering", [unchecked], imports: "Encoding Bytes Security Fields"),
     .library("RecordText", in: "Tables/RecordText", [unchecked], imports: "Encoding Bytes Syscalls SchemaCore SchemaFormats SchemaClient KafkaProtocol KafkaClient UserInput Filtering Configuration Avro Protobuf Fields KafkaMessages"),
     .library("KeyLookups", in: "Tables/KeyLookups", [unchecked, small], imports: "Encoding Bytes Syscalls Configuration UserInput SchemaCore SchemaFormats SchemaClient KafkaProtocol KafkaMessages ServiceMessages KafkaClient Fields RecordText"),

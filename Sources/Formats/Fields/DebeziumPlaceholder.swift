@@ -1,6 +1,7 @@
 import Avro
 import Bytes
 import Encoding
+import KafkaProtocol
 import SchemaCore
 import SchemaFormats
 
@@ -70,9 +71,9 @@ package struct DebeziumPlaceholder: Sendable {
     }
 
     /// Whether a value of JSON is a variant.
-    package func isSpelled(by text: ArraySlice<UInt8>) -> Bool {
-        guard text.count <= 16 * numbers.count + 64, text.count >= min(numbers.count, 36),
-            let value = JSON(reading: Array(text))
+    package func isSpelled(by text: RawSpan) -> Bool {
+        guard text.byteCount <= 16 * numbers.count + 64, text.byteCount >= min(numbers.count, 36),
+            let value = JSON(reading: text.array)
         else { return false }
         func isText(_ part: JSON) -> Bool {
             part.string.map { textsInJSON.contains(Array($0.utf8)) } ?? false

@@ -92,7 +92,7 @@ struct ChangeReader {
                 let isText: Bool = found.content == .string
                 _ = reader.test(found, as: .typed) { text in
                     if let quantity = isText
-                        ? Quantity(text: text.array) : Quantity(number: text.array)
+                        ? Quantity(text: text.array) : Quantity(number: text)
                     {
                         result = quantity
                     }

@@ -1,8 +1,34 @@
-import Avro
+import Bytes
 import Configuration
+import Fields
+import KafkaProtocol
 import SchemaClient
 import SchemaCore
 import SchemaFormats
+
+/// A change or an old row, taken apart.
+struct SplitValue: ~Copyable {
+    enum Format {
+        case avro(AvroMerger)
+        /// The schema is nil for JSON without one.
+        case json(CompiledSchema?)
+
+        var schema: CompiledSchema? {
+            switch self {
+            case .avro(let merger): merger.compiled
+            case .json(let schema): schema
+            }
+        }
+
+        var avro: AvroMerger? { if case .avro(let merger) = self { merger } else { nil } }
+    }
+
+    /// Nil if there is no value.
+    var format: Format?
+    var row: Row = Row()
+    /// Debezium's event around the row, if the table unwraps.
+    var event: Row = Row()
+}
 
 /// Merges the fields of a change into a row, for the engines `partial` and `aggregate`.
 ///
@@ -12,26 +38,14 @@ import SchemaFormats
 /// Only versions of the table's own subject count. A mask follows a renamed field within its subject, so a row that took
 /// a schema from elsewhere could show a masked value under another name.
 final class FieldMerger {
-    private enum Value {
-        case avro(AvroRow)
-        /// The schema is nil for JSON without one.
-        case json(JSONRow, CompiledSchema?)
-
-        var schema: CompiledSchema? {
-            switch self {
-            case .avro(let row): row.layout.compiled
-            case .json(_, let schema): schema
-            }
-        }
-
-        var avro: AvroRow? { if case .avro(let row) = self { row } else { nil } }
-        var json: JSONRow? { if case .json(let row, _) = self { row } else { nil } }
-        var isAvro: Bool { if case .avro = self { true } else { false } }
-    }
-
     private let rules: FieldRules
     private let schemas: ValueSchemas
-    private var layouts: [SchemaIdentifier: AvroLayout] = [:]
+    private let json: JSONMerger
+    private var avroMergers: [SchemaIdentifier: AvroMerger] = [:]
+    /// These keep their memory from one change to the next.
+    private var new: SplitValue = SplitValue()
+    private var old: SplitValue = SplitValue()
+    private var out: ByteBuffer = ByteBuffer()
     /// Whether the Avro versions are known to have the fields of all functions.
     private var isChecked: Bool = false
     /// The schemas of changes that are known to be the table's.
@@ -45,6 +59,7 @@ final class FieldMerger {
     init(_ rules: FieldRules, _ schemas: ValueSchemas) {
         self.rules = rules
         self.schemas = schemas
+        json = JSONMerger(rules)
         unmatched = UnmatchedFunctions(rules.functions.keys)
     }
 
@@ -59,15 +74,11 @@ final class FieldMerger {
     /// Whether a row has no value besides those of the fields in a header `strom.columns` and those of its key.
     func hasOnly(_ header: [UInt8]?, or keyFields: [String], _ row: MergedRow) throws -> Bool {
         let spared: Set<String> = (names(in: header) ?? []).union(keyFields)
-        switch try value(of: row, isChange: false) {
-        case .avro(let row):
-            return row.fieldsWithValues.allSatisfy {
-                spared.contains($0.name) || $0.aliases.contains(where: spared.contains)
-            }
-        case .json(let json, _):
-            return try spared.isSuperset(of: self.row(in: json).namesWithValues)
-        case nil: return true
-        }
+        try split(row, isChange: false, into: &old)
+        guard let format = old.format else { return true }
+        if let avro = format.avro { return avro.hasOnly(spared, old.row) }
+        try json.unwrap(&old)
+        return spared.isSuperset(of: old.row.namesWithValues)
     }
 
     /// Returns the value of the new row; nil if a change without a value finds no row.
@@ -77,26 +88,24 @@ final class FieldMerger {
         -> [UInt8]?
     {
         let names: Set<String>? = names(in: header)
-        let new: Value? = try value(of: change, isChange: true)
-        let old: Value? = try value(of: row, isChange: false)
+        try split(change, isChange: true, into: &new)
+        try split(row, isChange: false, into: &old)
         // An earlier version of Strom may have given the row a foreign schema.
-        let isOwn: Bool = try old?.schema.map { try owns(.id($0.registered.id ?? 0)) } ?? true
-        guard let first = (isOwn ? old : nil) ?? new ?? old else { return nil }
+        let isOwn: Bool = try old.format?.schema.map { try owns(.id($0.registered.id ?? 0)) } ?? true
+        guard let first = (isOwn ? old.format : nil) ?? new.format ?? old.format else { return nil }
         var failure: DataError
-        do throws(DataError) {
-            return try merge(new, setting: names, into: old, as: first)
-        } catch {
-            failure = error
-        }
-        guard let id = (first.schema ?? new?.schema)?.registered.id else { throw failure }
+        do throws(DataError) { return try merge(setting: names, as: first) } catch { failure = error }
+        let newID: Int32? = new.format?.schema?.registered.id
+        guard let id = first.schema?.registered.id ?? newID else { throw failure }
         let versions: [CompiledSchema] = try schemas.versions(of: .id(id))
-        for schema in versions.filter({ $0.registered.id == new?.schema?.registered.id }) + versions
+        for schema in versions.filter({ $0.registered.id == newID }) + versions
         where schema.registered.id != first.schema?.registered.id && schema.type != .protobuf {
+            // The last attempt has changed the cells.
+            try split(change, isChange: true, into: &new)
+            try split(row, isChange: false, into: &old)
             do throws(DataError) {
-                let target: Value =
-                    try schema.type == .avro
-                    ? .avro(AvroRow(layout: layout(of: schema))) : .json(JSONRow(), schema)
-                return try merge(new, setting: names, into: old, as: target)
+                return try merge(
+                    setting: names, as: schema.type == .avro ? .avro(merger(of: schema)) : .json(schema))
             } catch {
                 if failure.isLacking { failure = error }
             }
@@ -105,58 +114,60 @@ final class FieldMerger {
     }
 
     /// Throws if a change in JSON without a schema cannot be merged; that costs half as much as merging it into nothing.
-    func check(json bytes: [UInt8]) throws(DataError) {
-        try JSONRow(bytes).checkOperands(of: rules.functions)
+    func check(json text: RawSpan) throws(DataError) {
+        try JSONMerger.split(text, into: &new.row)
+        try json.checkOperands(in: new.row)
     }
 
-    private func row(in json: JSONRow) throws(DataError) -> JSONRow {
-        rules.unwraps ? try json.after(placeholder: rules.placeholder) : json
+    /// Merges the two values that were split into one with the schema of `target`.
+    private func merge(setting names: Set<String>?, as target: SplitValue.Format) throws(DataError) -> [UInt8] {
+        func fits(_ format: SplitValue.Format?) -> Bool {
+            format == nil || (format?.avro == nil) == (target.avro == nil)
+        }
+        guard fits(new.format), fits(old.format) else { throw DataError(.mixedFormats) }
+        out.removeAll()
+        if let avro = target.avro {
+            try avro.merge(&new, setting: names, into: &old, &out)
+            return out.array
+        }
+        let retracts: Bool = new.format == nil
+        if old.format != nil { try json.unwrap(&old) }
+        if !retracts {
+            try json.unwrap(&new)
+            swap(&new.event, &old.event)
+        }
+        try json.merge(new.row, setting: names, retracts: retracts, into: &old.row)
+        if !unmatched.isEmpty { unmatched.note(old.row.names) }
+        json.wrap(&old)
+        if let schema = target.schema { return try value(in: schema) }
+        guard new.format?.schema == nil, old.format?.schema == nil else { throw DataError(.noSchema) }
+        old.row.write(json: &out, isCompact: true)
+        return out.array
     }
 
-    /// Merges two values into one with the schema of `target`.
-    private func merge(
-        _ new: Value?, setting names: Set<String>?, into old: Value?, as target: Value
-    )
-        throws(DataError) -> [UInt8]
-    {
-        guard new?.isAvro != !target.isAvro, old?.isAvro != !target.isAvro else {
-            throw DataError(.mixedFormats)
-        }
-        if case .avro(let row) = target {
-            return try row.layout.merge(new?.avro, setting: names, into: old?.avro)
-        }
-        var merged: JSONRow = try old?.json.map(row) ?? JSONRow()
-        try merged.merge(new?.json.map(row), setting: names, rules.functions)
-        if !unmatched.isEmpty { unmatched.note(merged.names) }
-        func whole(_ row: JSONRow) -> JSONRow {
-            rules.unwraps ? (new ?? old)?.json?.event(after: row) ?? row : row
-        }
-        guard let schema = target.schema else {
-            guard new?.schema == nil, old?.schema == nil else {
-                throw DataError(.noSchema)
-            }
-            return whole(merged).bytes
-        }
-        for case let other? in [new?.schema, old?.schema]
+    /// Returns the merged object with the id of a JSON Schema, if it fits that.
+    private func value(in schema: CompiledSchema) throws(DataError) -> [UInt8] {
+        for case let other? in [new.format?.schema, old.format?.schema]
         where other.registered.id != schema.registered.id {
-            let lacking = Set(other.schema.outerFieldNames).subtracting(
+            let lacking: Set<String> = Set(other.schema.outerFieldNames).subtracting(
                 schema.schema.outerFieldNames)
-            if let name = lacking.intersection(whole(merged).namesWithValues).min() {
-                throw .lacking(name)
-            }
+            if let name = lacking.intersection(old.row.namesWithValues).min() { throw .lacking(name) }
         }
+        func checked() throws(DataError) -> [UInt8] {
+            var writer: JSONWriter = JSONWriter()
+            out.removeAll()
+            old.row.write(json: &out, isCompact: true)
+            let bytes: [UInt8] = out.array
+            try unsafe schema.decode(bytes.span.bytes, message: [], into: &writer)
+            return SchemaFrame(.id(schema.registered.id ?? 0)).bytes + bytes
+        }
+        if let bytes = try? checked() { return bytes }
         // A schema may let a member be absent, but not null.
-        do throws(DataError) { return try value(of: whole(merged), in: schema) } catch {
-            return try value(of: whole(merged.withoutNulls).withoutNulls, in: schema)
-        }
-    }
-
-    /// Throws unless the row fits the schema.
-    private func value(of row: JSONRow, in schema: CompiledSchema) throws(DataError) -> [UInt8] {
-        let bytes: [UInt8] = row.bytes
-        var writer: JSONWriter = JSONWriter()
-        try unsafe schema.decode(bytes.span.bytes, message: [], into: &writer)
-        return SchemaFrame(.id(schema.registered.id ?? 0)).bytes + bytes
+        try json.unwrap(&old)
+        old.row.removeNulls()
+        json.wrap(&old)
+        old.row.removeNulls()
+        return try checked()
     }
 
     private func owns(_ identifier: SchemaIdentifier) throws -> Bool {
@@ -164,54 +175,67 @@ final class FieldMerger {
         return owned.contains(identifier)
     }
 
-    private func value(of row: MergedRow, isChange: Bool) throws -> Value? {
-        guard let bytes = row.value else { return nil }
-        guard let identifier = try SchemaFrame.identifier(of: bytes, header: row.schemaHeader)
-        else {
-            return .json(try JSONRow(bytes), nil)
+    private func split(_ row: MergedRow, isChange: Bool, into value: inout SplitValue) throws {
+        value.format = nil
+        guard let bytes = row.value else { return value.row.removeAll() }
+        let identifier: SchemaIdentifier? = try SchemaFrame.identifier(of: bytes, header: row.schemaHeader)
+        let format: SplitValue.Format = try identifier.map { try self.format(of: $0, isChange: isChange) } ?? .json(nil)
+        let start: Int = identifier != nil && row.schemaHeader == nil ? 5 : 0
+        let payload: RawSpan = unsafe bytes.span.bytes.extracting(droppingFirst: start)
+        if let avro = format.avro {
+            try avro.split(payload, into: &value)
+        } else {
+            try JSONMerger.split(payload, into: &value.row)
         }
+        value.format = format
+    }
+
+    private func format(of identifier: SchemaIdentifier, isChange: Bool) throws -> SplitValue.Format {
         if isChange, try !owns(identifier) {
             _ = try schemas.compiled(identifier)
             throw schemas.refusal(DataError(.foreignSchema))
         }
-        let payload: ArraySlice<UInt8> = bytes.dropFirst(row.schemaHeader == nil ? 5 : 0)
-        if let known = layouts[identifier], isChecked { return .avro(try AvroRow(payload, known)) }
+        if isChecked, let known = avroMergers[identifier] { return .avro(known) }
         let schema: CompiledSchema = try schemas.compiled(identifier)
         switch schema.type {
         case .avro:
-            let layout: AvroLayout = try layout(of: schema)
-            layouts[identifier] = layout
+            let merger: AvroMerger = try merger(of: schema)
+            avroMergers[identifier] = merger
             try checkFunctions(
-                among: [layout]
-                    + schemas.versions(of: identifier).compactMap { try? self.layout(of: $0) })
-            return .avro(try AvroRow(payload, layout))
+                among: [merger] + schemas.versions(of: identifier).compactMap { try? self.merger(of: $0) })
+            return .avro(merger)
         case .json:
             if !unmatched.isEmpty, !rules.unwraps, noted.insert(identifier).inserted {
                 let versions: [CompiledSchema] = try [schema] + schemas.versions(of: identifier)
                 unmatched.note(versions.flatMap(\.schema.outerFieldNames), areDeclared: true)
             }
-            return .json(try JSONRow(Array(payload)), schema)
+            return .json(schema)
         case .protobuf:
             throw DataError(.protobuf)
         }
     }
 
     /// Throws if an aggregate function names an unknown field, because the intended field would silently keep only its last value.
-    private func checkFunctions(among versions: [AvroLayout]) throws {
-        let names: [String] = versions.flatMap(\.fields).flatMap { [$0.name] + $0.aliases }
+    private func checkFunctions(among versions: [AvroMerger]) throws {
+        let names: [String] = versions.flatMap(\.plan.fields).flatMap { [$0.name] + $0.aliases }
         if let name = Set(rules.functions.keys).subtracting(names).min() {
             throw schemas.refusal(DataError(.unknownField).inside(field: name))
         }
         isChecked = true
     }
 
-    private func layout(of schema: CompiledSchema) throws(DataError) -> AvroLayout {
+    private func merger(of schema: CompiledSchema) throws(DataError) -> AvroMerger {
         let identifier: SchemaIdentifier = .id(schema.registered.id ?? 0)
-        if let known = layouts[identifier] { return known }
-        let layout: AvroLayout = try AvroLayout(schema, rules)
-        layouts[identifier] = layout
-        return layout
+        if let known = avroMergers[identifier] { return known }
+        let merger: AvroMerger = try AvroMerger(schema, rules)
+        avroMergers[identifier] = merger
+        return merger
     }
+}
+
+extension ByteBuffer {
+    /// A span of a class's property cannot be passed on.
+    fileprivate var array: [UInt8] { bytes.array }
 }
 
 extension DataError {

@@ -1,5 +1,6 @@
 package import Configuration
 import Encoding
+import Fields
 package import KafkaProtocol
 import SchemaClient
 import SchemaCore
@@ -86,7 +87,7 @@ package final class MergeRule {
         if mergesFields, !table.rows.unwraps, change.headerCount == 0, let value = change.value,
             value.has("{", at: 0)
         {
-            try fields.check(json: value.array)
+            try fields.check(json: value)
         } else {
             _ = try apply(change, to: MergedRow())
         }
@@ -169,7 +170,9 @@ package final class MergeRule {
         let header: [UInt8]? = change.header(named: Self.keySchemaHeader)
         do {
             guard let identifier = try SchemaFrame.identifier(of: key, header: header) else {
-                return try JSONRow(key).names
+                var row: Row = Row()
+                try JSONMerger.split(unsafe key.span.bytes, into: &row)
+                return row.names
             }
             return try schemas.compiled(identifier).schema.outerFieldNames
         } catch is DataError {

@@ -1,4 +1,3 @@
-import Configuration
 import Encoding
 import Fields
 import SchemaCore
@@ -13,10 +12,7 @@ enum Quantity {
     case time(Int128)
 
     /// Reads a number of JSON; one with an exponent is floating.
-    init?(number bytes: [UInt8]) { self.init(number: bytes[...]) }
-
-    init?(number slice: ArraySlice<UInt8>) {
-        let text: RawSpan = unsafe slice.span.bytes
+    init?(number text: RawSpan) {
         guard let number = DecimalNumber(text) else { return nil }
         self = text.hasExponent ? .floating(number.double) : .exact(number)
         if case .floating(let number) = self, !number.isFinite { return nil }
@@ -39,7 +35,7 @@ enum Quantity {
                 return nil
             }
             self = .time(time)
-        default: self.init(number: header)
+        default: self.init(number: unsafe header.span.bytes)
         }
     }
 
@@ -62,7 +58,10 @@ enum Quantity {
     }
 
     /// As a number of JSON.
-    var number: String { exact?.description ?? "\(double ?? 0)" }
+    var number: String {
+        guard let exact else { return "\(double ?? 0)" }
+        return (exact.exponent == 0 ? exact.integer : nil).map { String($0) } ?? exact.description
+    }
 
     private var exact: DecimalNumber? {
         switch self {
@@ -114,20 +113,4 @@ enum Quantity {
 
 extension RawSpan {
     fileprivate var hasExponent: Bool { contains("e") || contains("E") }
-}
-
-extension MergeEngine.Function {
-    /// Returns the encoded value of a field from its old and its new one, of which neither is null.
-    func apply(
-        to old: ArraySlice<UInt8>, _ new: ArraySlice<UInt8>,
-        reading read: (ArraySlice<UInt8>) throws(DataError) -> Quantity,
-        writing write: (Quantity) throws(DataError) -> [UInt8]
-    ) throws(DataError) -> ArraySlice<UInt8> {
-        switch self {
-        case .first: old
-        case .min: try read(new).isLess(than: read(old)) ? new : old
-        case .max: try read(old).isLess(than: read(new)) ? new : old
-        case .sum: try write(read(old).adding(read(new)))[...]
-        }
-    }
 }

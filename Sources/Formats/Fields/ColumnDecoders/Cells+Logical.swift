@@ -121,7 +121,7 @@ extension Column.Kind {
 
 extension Int128 {
     /// Reads bytes, the highest first; nil if there are none or too many.
-    @inline(__always) init?(twosComplement bytes: RawSpan) {
+    @inline(__always) package init?(twosComplement bytes: RawSpan) {
         guard bytes.byteCount > 0 else { return nil }
         self = bytes[at: 0] < 0x80 ? 0 : -1
         for offset in 0..<bytes.byteCount {

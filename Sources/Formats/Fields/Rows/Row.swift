@@ -119,8 +119,13 @@ extension Row {
     }
 
     /// Appends the name of a member as it is spelled, with the colon.
-    package func write(labelOf cell: Int, to out: inout ByteBuffer) {
-        out.append(bytes.bytes.extracting(cells[cell].label.range))
+    package func write(labelOf cell: Int, to out: inout ByteBuffer, isCompact: Bool = false) {
+        let label: RawSpan = bytes.bytes.extracting(cells[cell].label.range)
+        guard isCompact else { return out.append(label) }
+        var end: Int = label.byteCount - 1
+        while !label.has("\"", at: end - 1) { end -= 1 }
+        out.append(label.extracting(first: end))
+        out.append(UInt8(ascii: ":"))
     }
 
     /// Whether a member is null.
@@ -161,10 +166,10 @@ extension Row {
             name: other.name(of: cell), value: other[cell])
     }
 
-    /// Appends the object without its missing members.
-    package func write(json out: inout ByteBuffer) {
+    /// Appends the object without its missing members; if it `isCompact`, only its values keep their white space.
+    package func write(json out: inout ByteBuffer, isCompact: Bool = false) {
         func write(_ word: Word?, or plain: Unicode.Scalar, _ out: inout ByteBuffer) {
-            guard let range = word?.range, !range.isEmpty else {
+            guard !isCompact, let range = word?.range, !range.isEmpty else {
                 return out.append(UInt8(ascii: plain))
             }
             out.append(bytes.bytes.extracting(range))
@@ -173,7 +178,7 @@ extension Row {
         var isFirst: Bool = true
         for cell in 0..<count where has(cell) {
             if !exchange(&isFirst, with: false) { write(cells[cell].separator, or: ",", &out) }
-            self.write(labelOf: cell, to: &out)
+            self.write(labelOf: cell, to: &out, isCompact: isCompact)
             out.append(self[cell])
         }
         write(margins?.tail, or: "}", &out)
