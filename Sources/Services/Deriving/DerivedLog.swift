@@ -15,8 +15,15 @@ final class DerivedLog {
     let replica: Replica
     let epoch: LeaderEpoch
     private(set) var end: Offset
-    /// The rows of a merged table that may not be committed yet, so that its index may lack them.
-    private(set) var newRows: [KeyHash: MergedRow] = [:]
+    /// The latest rows of a merged table.
+    ///
+    /// It has all that may not be committed, because the index may lack those. It also keeps committed ones, so that
+    /// a key that changes often needs no lookup. They stay true, because the table is only compacted.
+    private var recentRows: [KeyHash: MergedRow] = [:]
+    /// The size of those rows.
+    private(set) var recentBytes: Int = 0
+    /// The high watermark when this round began.
+    private var committedEnd: Offset
     /// The purges of the parent under which a child has copied so far.
     var purge: PurgeMark = .none
     /// Nil unless it is the first child of its parent in a topic's first rescaling.
@@ -35,6 +42,7 @@ final class DerivedLog {
         self.replica = replica
         epoch = ends.epoch
         end = ends.end
+        committedEnd = ends.end
     }
 
     /// The size of what is not known to be committed.
@@ -48,13 +56,23 @@ final class DerivedLog {
         lately = (lately.changeCount / 2 + changeCount, lately.byteCount / 2 + lastByteCount)
     }
 
-    /// Forgets what is committed, and returns false if the log has changed otherwise than by ``append(_:_:now:)``.
+    /// Notes what is committed, and returns false if the log has changed otherwise than by ``append(_:_:now:)``.
     func follow(_ replica: Replica, _ ends: LeaderEnds) -> Bool {
         guard replica === self.replica, ends.epoch == epoch, ends.end == end else { return false }
-        guard let first = appends.first, first.end <= ends.highWatermark else { return true }
         appends.removeAll { $0.end <= ends.highWatermark }
-        newRows = appends.isEmpty ? [:] : newRows.filter { $1.offset >= ends.highWatermark }
+        committedEnd = ends.highWatermark
         return true
+    }
+
+    /// Returns nil if the index must be asked; only it knows whether compaction has removed a committed tombstone.
+    func recentRow(of key: KeyHash) -> MergedRow? {
+        recentRows[key].flatMap { $0.value != nil || $0.offset >= committedEnd ? $0 : nil }
+    }
+
+    /// Leaves the committed rows to the index.
+    func forgetCommittedRows() {
+        recentRows = appends.isEmpty ? [:] : recentRows.filter { $1.offset >= committedEnd }
+        recentBytes = recentRows.values.reduce(0) { $0 + $1.byteCount }
     }
 
     /// Reads a committed row; it is empty if compaction or retention has removed its record.
@@ -86,7 +104,10 @@ final class DerivedLog {
         lastByteCount = batches.byteCount
         appends.append(
             (end, rows.values.reduce(batches.byteCount) { $0 + $1.byteCount }))
-        if newRows.isEmpty { newRows = rows } else { newRows.merge(rows) { _, new in new } }
+        for (key, row) in rows {
+            recentBytes +=
+                row.byteCount - (recentRows.updateValue(row, forKey: key)?.byteCount ?? 0)
+        }
         return true
     }
 }

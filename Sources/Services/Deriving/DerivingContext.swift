@@ -14,14 +14,19 @@ final class DerivingContext: Sendable {
     let log: Log
     let memory: ServiceAccount
     let alerts: NodeAlerts
+    private let ledger: MemoryLedger
     private let figures: Lock<Figures> = Lock(Figures())
 
     init(_ context: ServiceContext) {
         control = TableControl(context.log)
         log = context.log
         memory = context.memory.openAccount("derived")
+        ledger = context.memory
         alerts = context.alerts
     }
+
+    /// Whether the merged tables together keep too many recent rows.
+    var isShortOfMemory: Bool { memory.byteCount > ledger.ceiling / 8 }
 
     /// Does the controller's periodic work.
     func proceed(on broker: BrokerCore) {

@@ -35,6 +35,7 @@ final class SourceFollower {
     /// What each source has said last.
     private var sourceEnds: [Int32: Int64] = [:]
     private var enteredBytes: Int = 0
+    private var advancedAt: Instant = .distantFuture
     private var roundCount: Int = 0
     private var reportedAt: Instant?
     private let isReporting: Lock<Bool> = Lock(false)
@@ -45,6 +46,8 @@ final class SourceFollower {
     private static let waitMs: (merging: Int32, copying: Int32) = (500, 50)
     /// No more is read while so much is not committed.
     private static let maxUncommittedBytes: Int = 16 << 20
+    /// A table that has had no change for so long gives up its recent rows.
+    private static let idleMs: Int64 = 1000
     /// The pause after a round that could not read.
     private static let retryMs: Int64 = 20
 
@@ -74,6 +77,7 @@ final class SourceFollower {
                 turn.log.check = derivation.check(by: turn.partition)
             }
             let hasAdvanced: Bool = try await proceed(&turns, of: derivation)
+            if hasAdvanced { advancedAt = runner.now }
             conclude(turns, of: derivation, among: partitions)
             try await runner.yield()
             if !hasAdvanced {
@@ -112,7 +116,12 @@ final class SourceFollower {
         }
         let places: [Int] = turns.indices.filter { !turns[$0].report.isStopped }
         let byteCount: Int = logs.values.reduce(0) { $0 + $1.byteCount }
-        context.memory.enter(byteCount - exchange(&enteredBytes, with: byteCount))
+        if context.isShortOfMemory || advancedAt < runner.now.advanced(byMilliseconds: -Self.idleMs)
+        {
+            for log in logs.values { log.forgetCommittedRows() }
+        }
+        let heldBytes: Int = logs.values.reduce(byteCount) { $0 + $1.recentBytes }
+        context.memory.enter(heldBytes - exchange(&enteredBytes, with: heldBytes))
         guard !places.isEmpty, byteCount < Self.maxUncommittedBytes,
             let answers = try await read(for: places.map { turns[$0] }, of: derivation)
         else { return false }

@@ -32,7 +32,9 @@ final class AvroMerger {
         self.plan = plan
         frame = SchemaFrame(.id(compiled.registered.id ?? 0)).bytes
         placeholders = rules.placeholder?.inAvro ?? []
-        functions = plan.fields.map { ([$0.name] + $0.aliases).compactMap { rules.functions[$0] }.first }
+        functions = plan.fields.map {
+            ([$0.name] + $0.aliases).compactMap { rules.functions[$0] }.first
+        }
     }
 
     /// Takes a payload of this version apart.
@@ -116,17 +118,23 @@ final class AvroMerger {
 
     /// Brings a value into the order and the types of this version.
     private func convert(_ value: inout SplitValue) throws(DataError) {
-        guard let other = value.format?.avro else { return value.row.removeAll(cells: functions.count) }
+        guard let other = value.format?.avro else {
+            return value.row.removeAll(cells: functions.count)
+        }
         guard other !== self else { return }
         let given: Row = exchange(&value.row, with: Row())
         value.row.removeAll(cells: functions.count)
         for (index, field) in other.plan.schema.types[other.plan.record].fields.enumerated() {
             let cell: Int? = plan.schema.position(of: field, in: plan.record)
             // A null counts as a missing value if this version has no null for it.
-            if other.isNull(index, in: given), cell.flatMap({ plan.fields[$0].null }) == nil { continue }
+            if other.isNull(index, in: given), cell.flatMap({ plan.fields[$0].null }) == nil {
+                continue
+            }
             guard let cell else { throw .lacking(field.name) }
             do throws(DataError) {
-                try rewrite(given[index], field.type, of: other, as: plan.fields[cell].type, cell, &value.row)
+                try rewrite(
+                    given[index], field.type, of: other, as: plan.fields[cell].type, cell,
+                    &value.row)
             } catch {
                 throw error.inside(field: field.name)
             }
@@ -135,17 +143,23 @@ final class AvroMerger {
         let event: Row = exchange(&value.event, with: Row())
         value.event.removeAll(cells: plan.eventFields.count)
         for (index, field) in other.plan.eventFields.enumerated() where index != other.plan.after {
-            guard let cell = plan.eventFields.firstIndex(where: { $0.name == field.name }) else { continue }
-            try? rewrite(event[index], field.type, of: other, as: plan.eventFields[cell].type, cell, &value.event)
+            guard let cell = plan.eventFields.firstIndex(where: { $0.name == field.name }) else {
+                continue
+            }
+            try? rewrite(
+                event[index], field.type, of: other, as: plan.eventFields[cell].type, cell,
+                &value.event)
         }
     }
 
     private func rewrite(
-        _ value: RawSpan, _ type: Int, of other: AvroMerger, as wanted: Int, _ cell: Int, _ row: inout Row
+        _ value: RawSpan, _ type: Int, of other: AvroMerger, as wanted: Int, _ cell: Int,
+        _ row: inout Row
     ) throws(DataError) {
         var reader: PayloadReader = PayloadReader(value)
         var payload: [UInt8] = []
-        try plan.schema.rewrite(&reader, from: type, of: other.plan.schema, as: wanted, into: &payload)
+        try plan.schema.rewrite(
+            &reader, from: type, of: other.plan.schema, as: wanted, into: &payload)
         row.set(cell, to: unsafe payload.span.bytes)
     }
 
@@ -190,7 +204,9 @@ final class AvroMerger {
         }
     }
 
-    private func write(_ result: Quantity, as index: Int, to out: inout ByteBuffer) throws(DataError) {
+    private func write(_ result: Quantity, as index: Int, to out: inout ByteBuffer)
+        throws(DataError)
+    {
         switch (result, plan.schema.types[index].kind, plan.schema.types[index].logical) {
         case (.exact(let number), let kind, .decimal(let precision, let scale)?):
             guard let digits = number.unscaled(scale: Int(scale)), number.digitCount <= precision
@@ -198,7 +214,9 @@ final class AvroMerger {
             let bitCount: Int = 129 - (digits < 0 ? ~digits : digits).leadingZeroBitCount
             let count: Int = kind == .fixed ? plan.schema.types[index].size : (bitCount + 7) / 8
             if kind != .fixed { out.appendVarint(Int64(count)) }
-            for byte in (0..<count).reversed() { out.append(UInt8(truncatingIfNeeded: digits >> (8 * byte))) }
+            for byte in (0..<count).reversed() {
+                out.append(UInt8(truncatingIfNeeded: digits >> (8 * byte)))
+            }
         case (.exact(let number), let kind, _) where kind == .int || kind == .long:
             guard let whole = number.integer, kind == .long || Int32(exactly: whole) != nil
             else { throw DataError(.overflow) }

@@ -91,10 +91,13 @@ final class FieldMerger {
         try split(change, isChange: true, into: &new)
         try split(row, isChange: false, into: &old)
         // An earlier version of Strom may have given the row a foreign schema.
-        let isOwn: Bool = try old.format?.schema.map { try owns(.id($0.registered.id ?? 0)) } ?? true
+        let isOwn: Bool =
+            try old.format?.schema.map { try owns(.id($0.registered.id ?? 0)) } ?? true
         guard let first = (isOwn ? old.format : nil) ?? new.format ?? old.format else { return nil }
         var failure: DataError
-        do throws(DataError) { return try merge(setting: names, as: first) } catch { failure = error }
+        do throws(DataError) { return try merge(setting: names, as: first) } catch {
+            failure = error
+        }
         let newID: Int32? = new.format?.schema?.registered.id
         guard let id = first.schema?.registered.id ?? newID else { throw failure }
         let versions: [CompiledSchema] = try schemas.versions(of: .id(id))
@@ -105,7 +108,8 @@ final class FieldMerger {
             try split(row, isChange: false, into: &old)
             do throws(DataError) {
                 return try merge(
-                    setting: names, as: schema.type == .avro ? .avro(merger(of: schema)) : .json(schema))
+                    setting: names,
+                    as: schema.type == .avro ? .avro(merger(of: schema)) : .json(schema))
             } catch {
                 if failure.isLacking { failure = error }
             }
@@ -120,7 +124,9 @@ final class FieldMerger {
     }
 
     /// Merges the two values that were split into one with the schema of `target`.
-    private func merge(setting names: Set<String>?, as target: SplitValue.Format) throws(DataError) -> [UInt8] {
+    private func merge(setting names: Set<String>?, as target: SplitValue.Format) throws(DataError)
+        -> [UInt8]
+    {
         func fits(_ format: SplitValue.Format?) -> Bool {
             format == nil || (format?.avro == nil) == (target.avro == nil)
         }
@@ -140,7 +146,9 @@ final class FieldMerger {
         if !unmatched.isEmpty { unmatched.note(old.row.names) }
         json.wrap(&old)
         if let schema = target.schema { return try value(in: schema) }
-        guard new.format?.schema == nil, old.format?.schema == nil else { throw DataError(.noSchema) }
+        guard new.format?.schema == nil, old.format?.schema == nil else {
+            throw DataError(.noSchema)
+        }
         old.row.write(json: &out, isCompact: true)
         return out.array
     }
@@ -151,7 +159,9 @@ final class FieldMerger {
         where other.registered.id != schema.registered.id {
             let lacking: Set<String> = Set(other.schema.outerFieldNames).subtracting(
                 schema.schema.outerFieldNames)
-            if let name = lacking.intersection(old.row.namesWithValues).min() { throw .lacking(name) }
+            if let name = lacking.intersection(old.row.namesWithValues).min() {
+                throw .lacking(name)
+            }
         }
         func checked() throws(DataError) -> [UInt8] {
             var writer: JSONWriter = JSONWriter()
@@ -178,8 +188,10 @@ final class FieldMerger {
     private func split(_ row: MergedRow, isChange: Bool, into value: inout SplitValue) throws {
         value.format = nil
         guard let bytes = row.value else { return value.row.removeAll() }
-        let identifier: SchemaIdentifier? = try SchemaFrame.identifier(of: bytes, header: row.schemaHeader)
-        let format: SplitValue.Format = try identifier.map { try self.format(of: $0, isChange: isChange) } ?? .json(nil)
+        let identifier: SchemaIdentifier? = try SchemaFrame.identifier(
+            of: bytes, header: row.schemaHeader)
+        let format: SplitValue.Format =
+            try identifier.map { try self.format(of: $0, isChange: isChange) } ?? .json(nil)
         let start: Int = identifier != nil && row.schemaHeader == nil ? 5 : 0
         let payload: RawSpan = unsafe bytes.span.bytes.extracting(droppingFirst: start)
         if let avro = format.avro {
@@ -190,7 +202,8 @@ final class FieldMerger {
         value.format = format
     }
 
-    private func format(of identifier: SchemaIdentifier, isChange: Bool) throws -> SplitValue.Format {
+    private func format(of identifier: SchemaIdentifier, isChange: Bool) throws -> SplitValue.Format
+    {
         if isChange, try !owns(identifier) {
             _ = try schemas.compiled(identifier)
             throw schemas.refusal(DataError(.foreignSchema))
@@ -202,7 +215,8 @@ final class FieldMerger {
             let merger: AvroMerger = try merger(of: schema)
             avroMergers[identifier] = merger
             try checkFunctions(
-                among: [merger] + schemas.versions(of: identifier).compactMap { try? self.merger(of: $0) })
+                among: [merger]
+                    + schemas.versions(of: identifier).compactMap { try? self.merger(of: $0) })
             return .avro(merger)
         case .json:
             if !unmatched.isEmpty, !rules.unwraps, noted.insert(identifier).inserted {

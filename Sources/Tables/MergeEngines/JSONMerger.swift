@@ -24,7 +24,9 @@ struct JSONMerger {
     /// Takes an object apart.
     static func split(_ text: RawSpan, into row: inout Row) throws(DataError) {
         guard row.split(json: text) else { throw DataError(.noObject) }
-        if row.count == 2, row[0].has("{", at: 0) || row.isNull(0), row.names == ["schema", "payload"] {
+        if row.count == 2, row[0].has("{", at: 0) || row.isNull(0),
+            row.names == ["schema", "payload"]
+        {
             throw DataError(.connectJSON)
         }
     }
@@ -36,12 +38,17 @@ struct JSONMerger {
         try Self.split(value.event, into: &value.row, without: placeholder)
     }
 
-    private static func split(_ event: borrowing Row, into row: inout Row, without placeholder: DebeziumPlaceholder)
+    private static func split(
+        _ event: borrowing Row, into row: inout Row, without placeholder: DebeziumPlaceholder
+    )
         throws(DataError)
     {
-        guard let after = event.names.lastIndex(of: "after"), (try? split(event[after], into: &row)) != nil
+        guard let after = event.names.lastIndex(of: "after"),
+            (try? split(event[after], into: &row)) != nil
         else { throw DataError(.noEvent) }
-        for cell in 0..<row.count where !row.isNull(cell) && placeholder.isSpelled(by: row[cell]) { row.remove(cell) }
+        for cell in 0..<row.count where !row.isNull(cell) && placeholder.isSpelled(by: row[cell]) {
+            row.remove(cell)
+        }
     }
 
     /// If the table unwraps, replaces a row by the event with that row, and without the old row of one source.
@@ -64,7 +71,9 @@ struct JSONMerger {
     }
 
     /// Takes the named members of a change, or those that are not null; if it `retracts`, the named ones become null.
-    func merge(_ new: borrowing Row, setting names: Set<String>?, retracts: Bool, into old: inout Row)
+    func merge(
+        _ new: borrowing Row, setting names: Set<String>?, retracts: Bool, into old: inout Row
+    )
         throws(DataError)
     {
         for cell in 0..<(names == nil ? 0 : old.count)
@@ -119,7 +128,9 @@ struct JSONMerger {
         -> MergeEngine.Function.Outcome
     {
         guard let function = function(of: name) else { return .new }
-        do throws(DataError) { return try function.combine(new, with: old, reading: Self.quantity) } catch {
+        do throws(DataError) {
+            return try function.combine(new, with: old, reading: Self.quantity)
+        } catch {
             throw error.inside(field: name.string)
         }
     }

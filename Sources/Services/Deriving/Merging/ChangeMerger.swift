@@ -105,7 +105,9 @@ final class ChangeMerger {
             _ = try? page.read { record, _, _ in
                 guard let key = record.key?.array else { return true }
                 let hash: KeyHash = KeyHash(inProcessOf: key)
-                if page.log.newRows[hash] == nil, seen.insert(hash).inserted { keys.append(key) }
+                if page.log.recentRow(of: hash) == nil, seen.insert(hash).inserted {
+                    keys.append(key)
+                }
                 return true
             }
         }
@@ -182,7 +184,8 @@ final class ChangeMerger {
             guard batches.byteCount < Self.maxPageBytes else { return false }
             let key: KeyHash? = needsOldRows ? KeyHash(inProcessOf: record.key?.array ?? []) : nil
             let before: MergedRow? =
-                if let key { merged.rows[key] ?? page.log.newRows[key] ?? old.rows[key] } else {
+                if let key { merged.rows[key] ?? page.log.recentRow(of: key) ?? old.rows[key] } else
+                {
                     MergedRow()
                 }
             guard let before else { return record.key == nil }
