@@ -8,8 +8,9 @@ import Testing
     private let ignoring = ["strom.deletes": "ignore"]
 
     private static let recorded: [(RecordedChanges.Format, Bool, String)] = [
-        (.json, false, ""), (.json, true, ""), (.jsonSchema, false, ""), (.jsonSchema, true, ""),
-        (.avro, false, ""), (.avro, true, ""),
+        (.json, false, "8cff0365734bf891"), (.json, true, "3aae6738762516a6"),
+        (.jsonSchema, false, "ac5d64d4e6f04441"), (.jsonSchema, true, "8ab0fd78f054e812"),
+        (.avro, false, "aa717cf81d8ff11e"), (.avro, true, "ffc136b0660705a9"),
     ]
 
     /// Consumers get the stored bytes, so a digest may change only on purpose.

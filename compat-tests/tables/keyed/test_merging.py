@@ -122,6 +122,17 @@ def test_and_one_on_three_brokers_that_are_killed(seed, engine):
         MergedTable(Api(cluster.nodes[0]), "table_", engine, random.Random(seed)).live(restart)
 
 
+def test_an_idle_table_gives_up_its_recent_rows_and_goes_on_from_the_index(api):
+    def is_released():
+        with request(api, "/metrics") as answer:
+            return 'strom_memory_bytes{account="derived"} 0\n' in answer.read().decode()
+
+    create(api, "idle", 1, "strom.merge=aggregate:sum(n),max(price)")
+    send(api, "idle", ("k", {"n": 1, "price": "9.50"}))
+    until(is_released, "the release of the rows")
+    assert send(api, "idle", ("k", {"n": 2, "price": "10.25"}))[-1] == {"n": 3, "price": "10.25"}
+
+
 def test_a_plain_consumer_reads_json_that_two_producers_have_merged(api):
     create(api, "wide", 1, "strom.merge=partial")
     assert send(api, "wide", ("k", {"name": "Ada"}), ("k", {"city": "Oslo", "name": None}), ("k", {"name": "ignored", "city": None}, "city"),

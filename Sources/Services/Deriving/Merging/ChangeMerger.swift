@@ -103,10 +103,10 @@ final class ChangeMerger {
         for page in ready {
             // A damaged page is ignored here, and reported when it is merged.
             _ = try? page.read { record, _, _ in
-                guard let key = record.key?.array else { return true }
+                guard let key = record.key else { return true }
                 let hash: KeyHash = KeyHash(inProcessOf: key)
                 if page.log.recentRow(of: hash) == nil, seen.insert(hash).inserted {
-                    keys.append(key)
+                    keys.append(key.array)
                 }
                 return true
             }
@@ -182,13 +182,15 @@ final class ChangeMerger {
         var lacksSchema: Bool = false
         let next: Offset = try page.read { record, header, offset in
             guard batches.byteCount < Self.maxPageBytes else { return false }
-            let key: KeyHash? = needsOldRows ? KeyHash(inProcessOf: record.key?.array ?? []) : nil
-            let before: MergedRow? =
-                if let key { merged.rows[key] ?? page.log.recentRow(of: key) ?? old.rows[key] } else
-                {
-                    MergedRow()
-                }
-            guard let before else { return record.key == nil }
+            var key: KeyHash?
+            var before: MergedRow = MergedRow()
+            if needsOldRows {
+                guard let bytes = record.key else { return true }
+                let hash: KeyHash = KeyHash(inProcessOf: bytes)
+                guard let row = merged.rows[hash] ?? page.log.recentRow(of: hash) ?? old.rows[hash]
+                else { return false }
+                (key, before) = (hash, row)
+            }
             batches.codec = header.attributes.compression ?? .none
             let time: Int64 = header.timestamp(ofDelta: record.timestampDelta)
             do {
