@@ -21,6 +21,12 @@ struct ScenarioTests {
         try KeyedWorld(seed: seed).run(steps: 20)
     }
 
+    /// Even seeds merge, and a leader's recent rows must agree with its log through every fault.
+    @Test(arguments: [2, 4, 6, 8, 10, 12] as [UInt64])
+    func `A merged table equals its model`(seed: UInt64) throws {
+        try DerivedWorld(seed: seed).run(steps: 16)
+    }
+
     /// In these seeds a broker misses that a rescaling was cancelled and begun again, and still leads an earlier child (989) or
     /// has its files (1423).
     @Test(arguments: [989, 1423] as [UInt64])

@@ -10,6 +10,16 @@ import Testing
         #expect(key.json == #"{"a":[4],"b":2,"c":3}"#)
     }
 
+    @Test func `the members of a wide row keep their order`() throws {
+        func object(_ numbers: some Sequence<Int>, _ value: (Int) -> Int) -> String {
+            "{" + numbers.map { #""m\#($0)":\#(value($0))"# }.joined(separator: ",") + "}"
+        }
+        let key = try MergedKey("aggregate:sum(m150),sum(m200)")
+        try key.apply(object(0..<200) { _ in 1 })
+        try key.apply(object((100..<201).reversed() + [200]) { _ in 2 })
+        #expect(key.json == object(0..<201) { [150: 3, 200: 4][$0] ?? ($0 < 100 ? 1 : 2) })
+    }
+
     @Test func `a change with columns sets only those, also to null`() throws {
         let key = try MergedKey("partial")
         try key.apply(#"{"a":1,"b":2,"c":3}"#)
