@@ -23,7 +23,7 @@ import LogEngine
     @usableFromInline let maxKeys: Int
     private let spool: Spool
     private var spooledBytes: Int = 0
-    @usableFromInline var entries: [KeyHash: Facts] = [:]
+    @usableFromInline var entries: KeyTable<Facts> = KeyTable()
     /// The spill bucket that the entries come from, how many bytes of their hashes are equal, and how much of it was read.
     private var source: (bucket: SpooledFile, depth: Int) = (SpooledFile(), 0)
     private var readBytes: Int = 0
@@ -39,42 +39,39 @@ import LogEngine
         self.spool = spool
     }
 
-    package var byteCount: Int { Self.keyBytes * (buckets.isEmpty ? entries.count : maxKeys) }
+    package var byteCount: Int { Self.keyBytes * (buckets.isEmpty ? entries.keys.count : maxKeys) }
 
     /// About the memory that it holds now, which is mostly for the locations of its spill buckets after a ``pause()``.
     package var heldBytes: Int {
-        (buckets + waiting.map(\.bucket)).reduce(Self.keyBytes * entries.count) {
+        (buckets + waiting.map(\.bucket)).reduce(Self.keyBytes * entries.keys.count) {
             $0 + 64 + 16 * $1.pieces.count
         }
     }
 
     /// Does one step after the last facts were added, and returns the keys that it has completed.
-    @inlinable package func nextKeys() throws(SpoolError) -> [KeyHash: Facts] {
+    @inlinable package func nextKeys() throws(SpoolError) -> KeyTable<Facts> {
         if let bytes = try readSource() {
             for at in stride(from: 0, to: bytes.count / 8, by: 2 + Facts.width) {
                 let key = KeyHash(high: bytes.number(at), low: bytes.number(at + 1))
                 try note(Facts(in: bytes, from: at + 2), of: key)
             }
-            return [:]
+            return KeyTable()
         }
         if hasSpilled { try spill() }
         takeNextSource()
-        return exchange(&entries, with: [:])
+        return exchange(&entries, with: KeyTable())
     }
 
     /// Adds facts about a key.
     @inlinable package func note(_ facts: Facts, of key: KeyHash) throws(SpoolError) {
-        if var earlier = entries.updateValue(facts, forKey: key) {
-            earlier.add(later: facts)
-            entries[key] = earlier
-        }
-        if entries.count > maxKeys { try spill() }
+        entries.add(facts, of: key)
+        if entries.keys.count > maxKeys { try spill() }
     }
 
     /// Frees its memory until further facts are noted.
     @inlinable package func pause() throws(SpoolError) {
         try spill()
-        entries = [:]
+        entries = KeyTable()
     }
 
     @usableFromInline var hasSpilled: Bool { !buckets.isEmpty }
@@ -89,12 +86,12 @@ import LogEngine
             if numbers.count >= Self.keysPerStep { distribute(&numbers) }
         }
         distribute(&numbers)
-        entries.removeAll(keepingCapacity: true)
+        entries.removeAll()
         try endSpill()
     }
 
     @usableFromInline func beginSpill() throws(SpoolError) {
-        spooledBytes += Self.storedBytes * entries.count
+        spooledBytes += Self.storedBytes * entries.keys.count
         if let space = try? spool.disk.space(), space.available / 3 < Int64(spooledBytes) {
             throw SpoolError(
                 description: "its keys need over a quarter of the free room on the disk")

@@ -31,6 +31,10 @@ import Security
         self.init(high: Int64(first.finalize()), low: Int64(second.finalize()))
     }
 
+    @inlinable package static func == (first: KeyHash, second: KeyHash) -> Bool {
+        first.high == second.high && first.low == second.low
+    }
+
     @inlinable package func hash(into hasher: inout Hasher) { hasher.combine(high ^ low) }
 
     // swift-format-ignore: NoLeadingUnderscores

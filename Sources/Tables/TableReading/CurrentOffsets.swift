@@ -133,9 +133,9 @@ final class CurrentOffsets: CachedScan {
             }
         }
         while !lasts.isDone {
-            let found: [KeyHash: Last] = try lasts.nextKeys()
+            let found: [Last] = try lasts.nextKeys().values
             var stretches: [[Int64]] = found.isEmpty ? [] : starts.map { _ in [] }
-            for last in found.values where !last.isTombstone {
+            for last in found where !last.isTombstone {
                 stretches[stretch(of: last.offset)].append(last.offset)
             }
             for (stretch, offsets) in stretches.enumerated() where !offsets.isEmpty {

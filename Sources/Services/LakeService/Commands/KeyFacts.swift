@@ -62,7 +62,7 @@ extension KeyComparison<KeyFacts> {
     }
 }
 
-extension [KeyHash: KeyFacts] {
+extension KeyTable<KeyFacts> {
     /// Compares each key's row with its last record; a row before `start` is older than the log.
     ///
     /// - Returns: the offsets of the surplus rows.
