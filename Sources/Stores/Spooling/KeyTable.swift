@@ -20,7 +20,9 @@
         var index: Int = Int(tag >> 32) & (slots.count - 1)
         while slots[index] != 0 {
             let position: Int = Int(truncatingIfNeeded: (slots[index] ^ tag) &- 1)
-            if position >> 32 == 0, keys[position] == key { return values[position].add(later: facts) }
+            if position >> 32 == 0, keys[position] == key {
+                return values[position].add(later: facts)
+            }
             index = (index + 1) & (slots.count - 1)
         }
         keys.append(key)

@@ -107,7 +107,8 @@ def test_a_time_is_one_key_however_it_is_spelled(api, mode):
     package.write(url, name, package.read(url, name))
     ((key, n),), warned = rows(api, name, "__key", "n")
     assert key.endswith(b'{"id":"2026-01-01T10:00:00Z"}') and (n, warned) == (2, "")
-    assert not is_taken(api, name, key.replace(b"Z", b"+00:00"), {"n": 3})
+    for end in b":00+00:00", b":00.000Z", b":00.5Z", b":00.500000Z", b":00,500Z", b":60Z", b"Z":
+        assert not is_taken(api, name, key.replace(b":00Z", end), {"n": 3}), end
     assert '"n":2' in strom(api.broker, "get", name, '{"id":"2026-01-01T10:00:00.000Z"}')
     change(api, name, "delete", {"id": "2026-01-01T05:00:00-05:00"})
     assert rows(api, name, "n") == ([], "")
