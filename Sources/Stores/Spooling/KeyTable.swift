@@ -4,7 +4,7 @@
 @usableFromInline package struct KeyTable<Facts: SpooledFacts>: Sequence {
     @usableFromInline var keys: [KeyHash] = []
     @usableFromInline package var values: [Facts] = []
-    /// A used slot has 32 bits of a key's hash, and below them its position plus one. At most half are used.
+    /// A used slot has 32 bits of a key's hash, and below them its position plus one; at most half are used.
     @usableFromInline var slots: [UInt64] = [0, 0]
     /// It is secret, so that nobody can choose keys for one slot.
     @usableFromInline let seed: Int = 0.hashValue
