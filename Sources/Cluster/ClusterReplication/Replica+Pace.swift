@@ -10,7 +10,8 @@ extension Replica {
         state.withLock { state in
             let isServing: Bool = state.isLeading && state.isOnline
             return state.inSync.reviewPace(
-                by: &brokers, maxLagMs: maxLagMs, isExempt: { !isServing || isExempt($0) }, at: now)
+                by: &brokers, leaderEnd: state.endOffset, maxLagMs: maxLagMs,
+                isExempt: { !isServing || isExempt($0) }, at: now)
         }
     }
 

@@ -95,6 +95,13 @@ import Testing
         #expect((leaders + [common]).map(\.sets) == [[], [], [], []])
     }
 
+    @Test func `a follower that is one record ahead, and then as slow, puts no other out`() throws {
+        let leader = Leader()
+        try leader.run(forMs: 100)
+        try leader.run(forMs: 5000) { id, time in id == 3 || time > 200 }
+        #expect(leader.sets.isEmpty)
+    }
+
     @Test func `five replicas keep three, however many stall`() throws {
         let leader = Leader(copies: 5)
         try leader.run(forMs: 100)

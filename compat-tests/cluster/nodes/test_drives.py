@@ -27,7 +27,8 @@ class NodeWithDrive(Node):
     """A broker whose files go wrong on request, if their paths in its home begin with `prefix`."""
 
     def __init__(self, library: str, prefix: str, arguments: Sequence[str], settings: Sequence[str] = ()):
-        super().__init__(["strom.admin.listener=HTTP://127.0.0.1:0", *settings], arguments)
+        # Leaders would hold the broker out as slow before it has noticed its drive, and so hide whether it does.
+        super().__init__(["strom.admin.listener=HTTP://127.0.0.1:0", "strom.replica.slow.ms=0", *settings], arguments)
         self.library, self.drive = library, f"{self.home}/{prefix}"
         self.directories = dict.fromkeys([super().data, f"{self.home}/{prefix.split('/')[0]}"])
 
@@ -182,7 +183,7 @@ def test_blocked_clients() -> None:
 
 def test_hanging_together() -> None:
     """Nothing changes when all drives hang at the same time."""
-    with three_nodes() as nodes:
+    with three_nodes(settings=["strom.replica.slow.ms=100"]) as nodes:
         names = [topic(node, ALL[index:] + ALL[:index]) for index, node in enumerate(nodes)]
         for node in nodes:
             node.begin("hanging")
@@ -200,8 +201,7 @@ def test_hanging_together() -> None:
 
 def test_hanging_directory() -> None:
     """Only the replicas in the directory that hangs leave their in-sync sets."""
-    # Until the broker notices its drive, all its replicas wait, and would be held out as slow.
-    with three_nodes(prefix="second", settings=["strom.replica.slow.ms=0"]) as (first, second, _third):
+    with three_nodes(prefix="second") as (first, second, _third):
         names = [topic(first, ALL) for _ in range(4)]
         stuck = [name for name in names if Path(second.drive, f"{name}-0").exists()]
         assert len(stuck) == 2, stuck

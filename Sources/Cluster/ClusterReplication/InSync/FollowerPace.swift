@@ -9,6 +9,8 @@ struct FollowerPace: Sendable {
     private var awaited: (end: Offset, since: Instant)?
     /// The longest wait that has ended since ``takeWaits(at:)``.
     private var longestMs: Int64 = 0
+    /// When a review first saw that the leader had more, since the follower's last fetch.
+    private var behindSince: Instant?
     /// Whether the leader wants the follower out of the set.
     var isSlow: Bool = false
     /// Whether the present wait has lasted so long that any other member is better, even a slow one.
@@ -19,6 +21,7 @@ struct FollowerPace: Sendable {
 
     /// Notes that the follower has everything before `end`.
     mutating func note(end: Offset, at now: Instant) {
+        behindSince = nil
         guard let awaited, end >= awaited.end else { return }
         longestMs = max(longestMs, now.milliseconds(since: awaited.since))
         self.awaited = nil
@@ -28,6 +31,15 @@ struct FollowerPace: Sendable {
     /// Begins to time the record before `end`, unless an earlier one still waits.
     mutating func expect(_ end: Offset, since: Instant) {
         if awaited == nil { awaited = (end, since) }
+    }
+
+    /// Notes that the leader has more than the follower.
+    ///
+    /// - Returns: for how long the follower has not fetched although that was so.
+    mutating func noteBehind(at now: Instant) -> Int64 {
+        let since: Instant = behindSince ?? now
+        behindSince = since
+        return now.milliseconds(since: since)
     }
 
     /// The longest wait that has ended since the last call, and the age of the present one.

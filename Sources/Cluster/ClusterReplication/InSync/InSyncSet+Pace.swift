@@ -8,7 +8,7 @@ extension InSyncSet {
 
     /// Times the followers that lack what the floor has; called after each fetch.
     ///
-    /// - Returns: true if the set needs ``reviewPace(by:maxLagMs:isExempt:at:)`` from now on, until that says otherwise.
+    /// - Returns: true if the set needs ``reviewPace(by:leaderEnd:maxLagMs:isExempt:at:)`` from now on, until that says otherwise.
     mutating func timeFollowers(at now: Instant) -> Bool {
         guard let floor, followers.count >= floor else { return false }
         var floorEnd: Offset = .zero
@@ -39,8 +39,15 @@ extension InSyncSet {
     ///
     /// No exempt follower is slow. Nor is one that has been behind for `maxLagMs`: it is simply out of sync.
     mutating func reviewPace(
-        by brokers: inout SlowBrokers, maxLagMs: Int64, isExempt: (Int32) -> Bool, at now: Instant
+        by brokers: inout SlowBrokers, leaderEnd: Offset, maxLagMs: Int64,
+        isExempt: (Int32) -> Bool, at now: Instant
     ) -> PaceReview {
+        // A follower that is ahead may be just as slow with the records that it is storing now.
+        for index in followers.indices where followers[index].end ?? .zero < leaderEnd {
+            let id: Int32 = followers[index].id
+            guard members.contains(id), !isExempt(id) else { continue }
+            brokers.note(delayMs: followers[index].pace.noteBehind(at: now), of: id, at: now)
+        }
         var review: PaceReview = PaceReview()
         for index in followers.indices {
             let id: Int32 = followers[index].id

@@ -90,10 +90,10 @@ package struct SlowBrokers: Sendable {
     /// The latest hold of a broker, which may be over.
     package func hold(of broker: Int32) -> Hold? { holds[broker] }
 
-    /// The brokers that are held out for more than a single stall, and so would be bad leaders too.
+    /// The brokers that stutter or have relapsed twice, and so would be bad leaders too.
     package func habitual(at now: Instant) -> Set<Int32> {
         let held: [Int32: Hold] = holds.filter { _, hold in
-            now < hold.end && (hold.cause == .stutter || hold.durationMs > Self.minHoldMs)
+            now < hold.end && (hold.cause == .stutter || hold.durationMs > 2 * Self.minHoldMs)
         }
         return Set(held.keys)
     }
@@ -108,9 +108,10 @@ package struct SlowBrokers: Sendable {
     /// - Returns: whether the partition should drop it, and whether it stalls at this moment.
     mutating func judge(_ waits: Waits, at now: Instant) -> (isSlow: Bool, isStalled: Bool) {
         let broker: Int32 = waits.follower
-        let bestOtherMs: Int64 = waits.others.map { delays[$0]?.value(at: now) ?? 0 }.min() ?? 0
+        let start: Instant = now.advanced(byMilliseconds: -max(waits.endedMs, waits.openMs))
+        let bestOtherMs: Int64 = waits.others.map { delays[$0]?.value(at: start) ?? 0 }.min() ?? 0
         let excusedMs: Int64 =
-            Self.outlierFactor * max(bestOtherMs, delays[leader]?.value(at: now) ?? 0)
+            Self.outlierFactor * max(bestOtherMs, delays[leader]?.value(at: start) ?? 0)
         let lateMs: Int64 = max(slowMs, excusedMs)
         let stallMs: Int64 = max(Self.stallFactor * slowMs, excusedMs)
         let isStalled: Bool = waits.openMs >= stallMs

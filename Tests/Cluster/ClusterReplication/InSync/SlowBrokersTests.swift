@@ -40,8 +40,8 @@ import Testing
     ) {
         var brokers = SlowBrokers(leader: 1, slowMs: 100)
         brokers.note(delayMs: 400, of: delayed, at: instant(0))
-        let early = [0, 1000, 2000].map { drops(&brokers, ended: 1500, open: 1500, at: $0) }
-        let late = drops(&brokers, open: 1500, at: 3000)
+        let early = [2000, 3000, 4000].map { drops(&brokers, ended: 1500, open: 1500, at: $0) }
+        let late = drops(&brokers, open: 1500, at: 4500)
         #expect(early == [false, false, false])
         #expect(late)
     }
