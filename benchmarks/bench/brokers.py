@@ -96,9 +96,10 @@ class Running:
 
 
 class Unmanaged:
-    """What the runner neither starts nor stops: a build whose workload starts it, or a running registry as HOST:PORT/PID."""
+    """What the runner neither starts nor stops: a build whose workload starts it, the folder of a Kafka, or a running registry as HOST:PORT/PID."""
 
-    def __init__(self, name, program="", registry="/0"):
+    def __init__(self, name, program="", registry="/0", kafka=None):
+        self.kafka = kafka
         self.admin, pid = registry.rsplit("/", 1)
         self.name, self.program, self.pid = name, program, int(pid)
 
@@ -134,7 +135,7 @@ class Known:
             if not is_trial and subprocess.call([os.path.join(tools.ROOT, "scripts/require-release"), path]):
                 raise SystemExit(1)
         self.place = tempfile.mkdtemp(prefix="data-", dir=options.place)
-        self.running = {}
+        self.running, self.kafka = {}, options.kafka
         self.kept = Kept()
         # Seconds of warm-up so far, by the name of a running broker and the size of its cluster.
         self.warmed = collections.Counter()
@@ -146,12 +147,14 @@ class Known:
 
     @property
     def names(self):
-        return [*self.stroms, *self.running]
+        return list(dict.fromkeys([*self.stroms, *self.running, *["kafka"] * bool(self.kafka)]))
 
     def names_for(self, case):
         """Those that take part in a case."""
         if case.key == "registry":
             return [*self.stroms, *self.registries]
+        if case.key.startswith("pauses-"):
+            return [*self.stroms, *["kafka"] * bool(self.kafka)]
         return [*self.stroms, *(name for name, sizes in self.running.items() if case.brokers in sizes and not case.own)]
 
     def get(self, name, case, pinned):
@@ -160,6 +163,8 @@ class Known:
             return Twin(case, self.place, cpu)
         if case.key == "registry" and name in self.registries:
             return Unmanaged(name, registry=self.registries[name])
+        if not case.brokers and name == "kafka" and self.kafka:
+            return Unmanaged(name, next(iter(self.stroms.values())), kafka=self.kafka)
         if not case.brokers:
             return Unmanaged(name, self.stroms[name])
         if name in self.running:

@@ -55,7 +55,12 @@ def grow(address: str, topic: str, partitions: int) -> None:
     assert answer["Results"][0]["ErrorCode"] == 0, answer
 
 
-def is_in_sync(address: str, topic: str) -> bool:
+def partitions_of(address: str, topic: str) -> list[Any]:
+    """The partitions of a topic, as this broker's metadata has them."""
+    asked: dict[str, Any] = {"Topics": [{"Name": topic}], "AllowAutoTopicCreation": False}
     with connect(to=address) as connection:
-        partitions = connection.call("Metadata", 5, {"Topics": [{"Name": topic}]})["Topics"][0]["Partitions"]
-    return all(len(each["IsrNodes"]) == len(each["ReplicaNodes"]) for each in partitions)
+        return list(connection.call("Metadata", 5, asked)["Topics"][0]["Partitions"])
+
+
+def is_in_sync(address: str, topic: str) -> bool:
+    return all(len(each["IsrNodes"]) == len(each["ReplicaNodes"]) for each in partitions_of(address, topic))

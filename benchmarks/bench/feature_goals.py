@@ -26,6 +26,8 @@ EXPORT = "strom table read --csv of {} columns, CPU seconds"
 KEYED_LOAD = "CPU seconds of the load"
 MERGED_CHANGE = "CPU for a change, µs"
 LOAD_MEMORY = "the peak of strom table load with a ten times larger file, MiB"
+WAIT_LED = "{}: {} wait for the partitions that it led, s"
+WAIT_OTHERS = "{}: {} wait for the others, s"
 PYTHON_WRITE = "strom.write, rows/s"
 # The name of the build that is a peer: version 0.5.0.
 RELEASE = "release"

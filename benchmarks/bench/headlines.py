@@ -14,6 +14,10 @@ Result = dict[str, Any]
 #: Gives a figure of the broker with this name, or None.
 Measured = Callable[[str], Any]
 TRICKLE = "everyday-200"
+PAUSES: dict[str, str] = {
+    "pauses-killed": "longest wait of a producer when one of three brokers is killed",
+    "pauses-frozen": "longest wait of a producer when that broker's machine is lost",
+}
 
 # The chart has no background. This gray has a contrast of at least 4 to 1 against white and against black.
 TEXT_COLOR = "#767676"
@@ -48,8 +52,8 @@ def of(result: Result) -> list[Headline]:
     def at_start(name: str) -> Measured:
         return lambda broker: result.get("starts", {}).get(broker, {}).get(name, {}).get("median")
 
-    def trickle(name: str) -> Measured:
-        return lambda broker: statistics.median(found) if (found := feature_goals.values(result, broker, name, TRICKLE)) else None
+    def feature(name: str, workload: str = TRICKLE) -> Measured:
+        return lambda broker: statistics.median(found) if (found := feature_goals.values(result, broker, name, workload)) else None
 
     def produced(key: str, path: str, scale: float = 1) -> Measured:
         """Each build syncs by default, and a running broker has only the lane without syncs."""
@@ -61,12 +65,14 @@ def of(result: Result) -> list[Headline]:
     lines = [
         ("start until the first record is acknowledged, median", "{:,.0f} ms", at_start("exec to first ack, ms")),
         ("memory, idle", "{:,.1f} MiB", at_start("RSS idle, MiB")),
-        ("CPU for a record, at 500 a second to four consumers of 200 partitions", "{:,.0f} µs", trickle(feature_goals.TRICKLE)),
-        ("time from its producer to a consumer, p99", "{:,.1f} ms", trickle(feature_goals.DELAY.format(99))),
+        ("CPU for a record, at 500 a second to four consumers of 200 partitions", "{:,.0f} µs", feature(feature_goals.TRICKLE)),
+        ("time from its producer to a consumer, p99", "{:,.1f} ms", feature(feature_goals.DELAY.format(99))),
         ("throughput in batches of one record of 1 KiB", "{:,.0f} MB/s", produced("one-single", "megabytes_per_second")),
         ("throughput in batches of 16 KiB", "{:,.0f} MB/s", produced("one-16k", "megabytes_per_second")),
         ("time until such a batch is acknowledged, p99", "{:,.1f} ms", produced("one-16k", "latency_us.p99", 1000)),
         ("CPU for each GiB produced, in batches of 256 KiB", "{:.2f} s", cpu),
+        *((title, "{:,.2f} s", feature(feature_goals.WAIT_LED.format("librdkafka, producer", "longest"), key))
+          for key, title in PAUSES.items() if key in result["cases"]),
     ]
     return [Headline(title, form, {broker: value(broker) for broker in compared(result)}) for title, form, value in lines]
 

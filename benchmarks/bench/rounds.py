@@ -61,7 +61,7 @@ def run_lanes(cases, pace, known, timetable, pinned=False) -> dict[str, dict]:
         timetable.begin(case)
     # The longest warm-up goes to a lane without syncs, where the broker serves the most requests. What is measured once is no load.
     for case, name in sorted(turns, key=lambda turn: turn[0].lane == "F"):
-        if name in known.running and not case.once:
+        if name in known.running and not case.once and not case.own:
             with attempt(case, name, "warm-up") as own:
                 own["warmed"][name] = warm_up(case, pace, known, name)
     for round in range(max(wanted(case, pace) for case in cases) + pace.spare):

@@ -70,7 +70,7 @@ class Cluster:
     def start(self) -> None:
         """Starts all brokers at the same time."""
         with ThreadPoolExecutor(len(self.nodes)) as pool:
-            list(pool.map(Node.start, self.nodes))
+            list(pool.map(lambda node: node.start(), self.nodes))
 
     def join(self, settings: Sequence[str] = (), program: str | None = None) -> Node:
         """Adds a broker."""

@@ -21,6 +21,7 @@ Figures = Iterator[tuple[str, float]]
 SERVED = ("strom.admin.listener=HTTP://127.0.0.1:0", "strom.admin.services=all")
 ONE_LOOP = (*SERVED, "strom.loops=1")
 FORMATS = ("bytes", "avro", "protobuf", "json")
+PAUSE: dict[str, Any] = dict(fault="freeze", victim="broker", producers="all", tls=0, clients=0, rate=200, seconds=12)
 # The most that a parameter is with --pace check.
 SMALL = {"seconds": 1, "samples": 1, "mebibytes": 16, "segments": 6, "partitions": 8, "topics": 10,
          "groups": 10, "schemas": 10, "stalled": 100, "commits": 1, "keys": 2000, "orders": 2000, "records": 20_000, "objects": 20,
@@ -95,6 +96,14 @@ FEATURES = [
               brokers=1, settings=SERVED[:1]) for size in (1_600, 1_000_000, 10_000_000)),
     feature("lake-requests", "lake_requests:measure", "requests to the store for a commit",
             dict(commits=16, keys=3_000_000, partitions=4, config="")),
+    *(feature(f"pauses-{name}", "pauses:measure", f"the waits of clients when {title}", PAUSE | given)
+      for name, title, given in (
+          ("killed", "a broker is killed", dict(fault="kill")), ("frozen", "a broker freezes", {}),
+          ("controller", "the controller's broker freezes", dict(victim="controller", producers="quick")),
+          ("cut", "the link between two brokers is cut", dict(fault="cut")),
+          ("stutter", "a broker stalls for 300 ms of each second", dict(fault="stutter", seconds=60)),
+          ("tls", "a broker freezes, with TLS", dict(tls=1, producers="quick")),
+          ("crowd", "a broker freezes, beside many idle consumers", dict(clients=2000, producers="quick")))),
     feature("queues-memory", "queues:memory", "many share groups", dict(groups=1000, records=3_000_000, batch=100),
             brokers=1, own=False, once=True),
     feature("queues-rate", "queues:rates", "share consumers on one partition",

@@ -1,0 +1,39 @@
+"""confluent-kafka with the arguments and the output of kcat: -P or -C, the topic, and then settings as KEY=VALUE."""
+# The libraries of the benchmarks and tests are not typed.
+# mypy: disable-error-code="import-not-found"
+import sys
+import threading
+from typing import Any
+
+from confluent_kafka import OFFSET_BEGINNING, Consumer, Producer, TopicPartition
+
+
+def tell(error: Any, record: Any) -> None:
+    print(f"Delivery failed: {error}" if error else f"partition {record.partition()} (offset {record.offset()})", flush=True)
+
+
+def produce(topic: str, settings: dict[str, str]) -> None:
+    producer: Producer = Producer(settings)
+
+    def send() -> None:
+        for line in sys.stdin:
+            key, value = line.split("\t")
+            producer.produce(topic, value, key, on_delivery=tell)
+
+    sender: threading.Thread = threading.Thread(target=send)
+    sender.start()
+    while sender.is_alive() or len(producer):
+        producer.poll(0.1)
+
+
+def consume(topic: str, settings: dict[str, str]) -> None:
+    consumer: Consumer = Consumer({"group.id": topic, "enable.auto.commit": "false", **settings})
+    partitions: list[int] = list(consumer.list_topics(topic).topics[topic].partitions)
+    consumer.assign([TopicPartition(topic, partition, OFFSET_BEGINNING) for partition in partitions])
+    while True:
+        if (record := consumer.poll(1)) and not record.error():
+            tell(None, record)
+
+
+if __name__ == "__main__":
+    (produce if sys.argv[1] == "-P" else consume)(sys.argv[2], dict(word.split("=", 1) for word in sys.argv[3:]))
