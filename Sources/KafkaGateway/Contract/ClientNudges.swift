@@ -76,6 +76,8 @@ final class ClientNudges {
     /// Each nudge brings a few Metadata requests, so a broker gives only so many in a millisecond, after the first ones.
     private static let maxPerMs: Int = 5
     private static let maxAtOnce: Int = 100
+    /// Consumers first get the records that have waited for the silent broker, because a refusal pauses its partition.
+    private static let fetchDelayMs: Int = 100
 
     /// The number of the latest round, which is all that a request looks at in a healthy cluster.
     private(set) var round: Int = 0
@@ -195,7 +197,9 @@ extension ClientNudges {
         let loop: LoopContext = context.loop
         let elapsedMs: Int = roundStart.map { Int(loop.now.milliseconds(since: $0)) } ?? 0
         let share: Int = elapsedMs * Self.maxPerMs / LoopContext.loops(of: loop.configuration)
-        guard givenInRound < Self.maxAtOnce + share else { return [] }
+        guard givenInRound < Self.maxAtOnce + share,
+            context.header.apiKey != .fetch || elapsedMs >= Self.fetchDelayMs
+        else { return [] }
         let brokers: [BrokerImage] = lost(toClientOf: topics, in: loop)
         guard !brokers.isEmpty else { return [] }
         context.connection.nudgedRound = round

@@ -158,12 +158,16 @@ import Testing
     @Test(arguments: [
         ("librdkafka", "2.16.0"), ("apache-kafka-java", "3.9.0"), ("kafka-python", "3.0.12"),
     ])
-    func `a consumer is refused once, and is told no leader`(software: String, version: String)
+    func `a consumer gets what has waited, and then one refusal that names no leader`(
+        software: String, version: String
+    )
         throws
     {
         _ = try api.produce(api.batch(["x"]), to: "here")
         let client = try connect(software, version)
         try world.fence()
+        #expect(try fetch(client).records.byteCount > 0)
+        api.pass(milliseconds: 100)
         let refused = try fetch(client)
         #expect(refused.errorCode == ErrorCode.notLeaderOrFollower.rawValue)
         #expect(refused.currentLeader.leaderId == -1)
@@ -184,6 +188,7 @@ import Testing
         try holdOut()
         #expect(try hint(client) == [:])
         #expect(try produce(client, sequence: 0) == .none)
+        api.pass(milliseconds: 100)
         #expect(try fetch(client).errorCode == 0)
         #expect(try listed(client) == 1)
     }
