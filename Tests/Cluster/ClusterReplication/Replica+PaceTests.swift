@@ -126,8 +126,9 @@ import Testing
 
     @Test func `two followers that stutter in turn both stay`() throws {
         let leader = Leader()
-        try leader.run(forMs: 20_000) { stutters($0, at: $1) || stutters($0 + 1, at: $1 + 500) }
-        #expect(leader.sets == [[1, 3], [1, 2, 3]])
+        try leader.run(forMs: 5000, rests: stutters)
+        try leader.run(forMs: 28_000) { stutters($0, at: $1) || stutters($0 + 1, at: $1 + 500) }
+        #expect(leader.sets == [[1, 2], [1, 2, 3]])
     }
 
     @Test func `a slow follower returns at once where it is needed`() throws {

@@ -45,7 +45,7 @@ extension InSyncSet {
         // A follower that is ahead may be just as slow with the records that it is storing now.
         for index in followers.indices where followers[index].end ?? .zero < leaderEnd {
             let id: Int32 = followers[index].id
-            guard members.contains(id), !isExempt(id) else { continue }
+            guard isTimed(index), !isExempt(id) else { continue }
             brokers.note(delayMs: followers[index].pace.noteBehind(at: now), of: id, at: now)
         }
         var review: PaceReview = PaceReview()
@@ -59,7 +59,9 @@ extension InSyncSet {
             } else {
                 let waits: SlowBrokers.Waits = SlowBrokers.Waits(
                     follower: id, isMember: isMember,
-                    others: followerIDs.filter { $0 != id && members.contains($0) },
+                    others: followers.indices.filter { $0 != index && isTimed($0) }.map {
+                        followers[$0].id
+                    },
                     endedMs: endedMs, openMs: openMs)
                 let (isSlow, isStalled) = brokers.judge(waits, at: now)
                 followers[index].pace.isSlow = isSlow || wasSlow && brokers.isHeld(id, at: now)

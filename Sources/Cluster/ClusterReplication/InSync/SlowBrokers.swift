@@ -31,7 +31,7 @@ package struct SlowBrokers: Sendable {
     struct Waits {
         let follower: Int32
         let isMember: Bool
-        /// The partition's other followers in sync.
+        /// The partition's other followers that are in sync or held out.
         let others: [Int32]
         let endedMs: Int64
         let openMs: Int64
