@@ -9,7 +9,7 @@ import Syscalls
 struct RequestDeadline {
     /// When the loop must check the request again.
     private(set) var deadline: Instant
-    private let begun: Instant
+    let begun: Instant
 
     init(timeoutMs: Int32, in loop: LoopContext) {
         begun = loop.now

@@ -226,12 +226,17 @@ extension Produce {
             return reply()
         }
 
-        /// Waits for no mark after a session without a controller: it would not keep this leader either.
+        /// Waits for no mark after a session without it or without a controller: it would not keep a leader for longer.
         private mutating func lookForController(in loop: LoopContext) {
             nextLook = .distantFuture
             guard goals.contains(where: \.batch.lacksMark) else { return }
             nextLook = loop.now.advanced(byMilliseconds: 100)
-            if loop.broker.core.hasLostController { goals.removeAll(where: \.batch.lacksMark) }
+            let waitedMs: Int64 = loop.now.milliseconds(since: timeout.begun)
+            guard
+                waitedMs >= loop.configuration.membership.sessionTimeoutMs
+                    || loop.broker.core.hasLostController
+            else { return }
+            goals.removeAll(where: \.batch.lacksMark)
         }
 
         /// Whether the records are waited for.
