@@ -2,6 +2,7 @@ import Bytes
 import ClusterBroker
 import ClusterMetadata
 import ClusterReplication
+import Configuration
 package import KafkaMessages
 package import KafkaProtocol
 import LogEngine
