@@ -76,6 +76,7 @@ def test_an_index_of_the_release_opens_and_the_release_builds_a_newer_one_again(
     with Cluster.configured(1, [*SERVED, "strom.feature.upgrade.enable=false"], before) as cluster:
         node = cluster.nodes[0]
         api = Api(node)
+        strom(node, "cluster", "upgrade", "--feature", "strom.cluster.version=4")
         for topic in "json", "avro":
             indexed(api, topic)
         old, new = (register(api, "avro-key", f'"{kind}"')[1] for kind in ("int", "long"))
