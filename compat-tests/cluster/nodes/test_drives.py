@@ -185,6 +185,13 @@ def test_hanging_together() -> None:
     """Nothing changes when all drives hang at the same time."""
     with three_nodes(settings=["strom.replica.slow.ms=100"]) as nodes:
         names = [topic(node, ALL[index:] + ALL[:index]) for index, node in enumerate(nodes)]
+        # The first write with acks=1 waits until the controller has stored that the partition has such writers.
+        for node, name in zip(nodes, names):
+            assert write(node, name, acks=1) == 0
+        metadata = f"{nodes[0].data}/__cluster_metadata-0"
+        until(lambda: strom("log", "dump", metadata).count("hasLeaderAcks: 1") == 3, "the marks")
+        # A broker that has copied a later topic knows of them.
+        topic(nodes[0], ALL)
         for node in nodes:
             node.begin("hanging")
         for node, name in zip(nodes, names):
