@@ -1,5 +1,6 @@
 import Encoding
 import Fields
+import TableWriting
 
 /// What all values of a column have in common, which gives the narrowest type that loses nothing of them.
 struct ColumnGuess {
@@ -121,8 +122,7 @@ struct ColumnGuess {
                 name: name, kind: .list, fields: [element.column(named: "element", options)])
         case .object where !parts.isEmpty:
             let fields: [FileColumn] = parts.map { $0.guess.column(named: $0.name, options) }
-            let named: [FileColumn]? =
-                options.storesJSON ? fields : try? FileColumn.withPlainNames(fields)
+            let named: [FileColumn]? = try? FileColumn.named(fields, in: options.format)
             return named.map { FileColumn(name: name, kind: .record, fields: $0) } ?? text
         default: return text
         }
@@ -153,6 +153,6 @@ struct ColumnGuess {
 
     /// Returns the column that a table gets for a name that it lacks.
     func added(named name: String, _ options: FileOptions) -> FileColumn {
-        column(named: options.storesJSON ? name : FileColumn.plainName(name), options)
+        column(named: FileColumn.name(for: name, in: options.format), options)
     }
 }

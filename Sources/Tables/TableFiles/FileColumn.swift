@@ -108,15 +108,23 @@ extension FileColumn {
             }.first
     }
 
-    /// Gives columns the names that Avro and SQL allow.
+    /// Returns the name that a new column gets in a table of this format.
+    static func name(for given: String, in format: SchemaGenerator) -> String {
+        format == .avro ? plainName(given) : format.fieldName(of: given)
+    }
+
+    /// Gives columns the names that a table of this format allows.
     ///
     /// It throws if two would get the same, because a later file could not say which of them it means.
-    static func withPlainNames(_ columns: [FileColumn]) throws(Failure) -> [FileColumn] {
+    static func named(_ columns: [FileColumn], in format: SchemaGenerator) throws(Failure)
+        -> [FileColumn]
+    {
         var taken: [String: String] = [:]
         return try columns.map { column throws(Failure) in
             var named: FileColumn = column
-            named.name = plainName(column.name)
-            guard let other = taken.updateValue(column.name, forKey: named.name.lowercased()) else {
+            named.name = name(for: column.name, in: format)
+            let key: String = format == .avro ? named.name.lowercased() : named.name
+            guard let other = taken.updateValue(column.name, forKey: key) else {
                 return named
             }
             throw Failure(

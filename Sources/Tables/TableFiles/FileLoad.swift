@@ -60,7 +60,7 @@ package struct FileLoad {
         var chosen: [Int: FileColumn] = [:]
         for type in types { chosen[try position(of: type.name)] = type }
         if let table, !isNew {
-            options.storesJSON = table.format != .avro
+            options.format = table.format ?? .plainJSON
             try find(in: table, chosen)
         } else {
             try choose(chosen)
@@ -116,7 +116,7 @@ package struct FileLoad {
     private mutating func choose(_ chosen: [Int: FileColumn]) throws(Failure) {
         for index in names.indices { columns.append(newColumn(at: index, chosen[index])) }
         let positions: [Int] = try options.key.map(position)
-        if !options.storesJSON { columns = try FileColumn.withPlainNames(columns) }
+        columns = try FileColumn.named(columns, in: options.format)
         key = positions.map { columns[$0].name }
         for index in positions { columns[index].isRequired = true }
     }
@@ -164,7 +164,7 @@ package struct FileLoad {
         guard var column = table.column(named: names[index]) else {
             guard widens else { throw Self.lack(of: names[index], in: table) }
             var added: FileColumn = newColumn(at: index, chosen)
-            if !options.storesJSON { added.name = FileColumn.plainName(added.name) }
+            added.name = FileColumn.name(for: added.name, in: options.format)
             neededColumns.append(added)
             return added
         }

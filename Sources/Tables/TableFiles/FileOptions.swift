@@ -1,3 +1,5 @@
+package import TableWriting
+
 /// What a user says about a file where the file itself leaves a doubt.
 package struct FileOptions {
     /// The order of day and month in a date such as 03/04/2026.
@@ -31,8 +33,8 @@ package struct FileOptions {
     package var key: [String] = []
     /// The types of some columns of a new table, such as `string` or `decimal(9,2)`.
     package var types: [(column: String, type: String)] = []
-    /// Whether a new table has JSON Schema, which has neither decimals nor times without a zone.
-    package var storesJSON: Bool = false
+    /// How a new table stores its rows.
+    package var format: SchemaGenerator = .avro
     /// Whether a row may replace an earlier row of the file that has its key.
     package var lastRowWins: Bool = false
     /// Whether a new table merges the rows of a key.
@@ -41,4 +43,7 @@ package struct FileOptions {
     package var widens: Bool = false
 
     package init() {}
+
+    /// JSON Schema has neither decimals nor times without a zone.
+    var storesJSON: Bool { format != .avro }
 }

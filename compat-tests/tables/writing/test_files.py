@@ -49,6 +49,13 @@ def test_a_file_as_people_save_it_gives_the_rows_of_the_clean_one(api, name, tmp
     assert rows(api, name, "id", "town", "price", "zip", "day") == ROWS
 
 
+def test_a_table_in_json_schema_takes_names_with_blanks_again_and_again(api):
+    for number in 1, 2:
+        load(api, "blanks", json.dumps({"Unit price": number, "box": {"net weight": 5}}), "--format", "json")
+    printed = strom(api.broker, "table", "read", "blanks", "--json").splitlines()
+    assert sorted(printed) == [f'{{"Unit_price":{number},"box":{{"net_weight":5}}}}' for number in (1, 2)]
+
+
 @pytest.mark.parametrize("data, words", [
     (GERMAN.encode("cp1252"), "line 4: the text is not UTF-8"), (b"PAR1\x15\x04", "strom.write"), (b"PK\3\4", "Save its table as CSV"),
     (b'a,b\n1,"1,234"\n', "--decimal"), (b"1,tea\n2,cake\n", "--header"), (b"a,b\n1,2\n3\n4,5\n", "line 3, column 2"),

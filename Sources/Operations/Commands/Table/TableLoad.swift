@@ -84,7 +84,8 @@ struct TableLoad: ParsableCommand {
             primaryKey.map { $0.isEmpty ? [] : CSV.fields(of: $0, separator: ",") }
             ?? kept?["key"]?.items?.compactMap(\.string) ?? []
         own.types = type.map { ($0.key, $0.value) }
-        own.storesJSON = (format?.rawValue ?? kept?["format"]?.string ?? "avro") != "avro"
+        own.format =
+            format ?? kept?["format"]?.string.flatMap(SchemaGenerator.init(rawValue:)) ?? .avro
         own.merges =
             config.contains { $0.key == TopicSettings.mergeName }
             || kept?["merged"]?.boolean == true
