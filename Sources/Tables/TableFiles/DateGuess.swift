@@ -12,15 +12,17 @@ struct DateGuess {
     /// Takes a text, and returns whether it is a date; `given` is the order that the user has named.
     mutating func add(_ text: RawSpan, _ given: FileOptions.DateOrder?) -> Bool {
         var date: DateText?
-        var fitting: [FileOptions.DateOrder] = []
-        for order in orders where order == given ?? order {
-            guard let own = DateText(text, order: order) else { continue }
+        var misfit: FileOptions.DateOrder?
+        for order in orders {
+            guard order == given ?? order, let own = DateText(text, order: order) else {
+                misfit = order
+                continue
+            }
             date = own
             guard own.layout != .evident else { break }
-            fitting.append(order)
         }
         guard let date else { return false }
-        if date.layout != .evident { orders = fitting }
+        if date.layout != .evident, let misfit { orders.removeAll { $0 == misfit } }
         hasDots = hasDots || date.layout == .dotted
         needsOrder = needsOrder || date.layout == .ordered
         times = (

@@ -31,10 +31,10 @@ struct DateText {
             return
         }
         var layout: Layout = .evident
-        let given: [UInt8] = unsafe text.withUnsafeBytes { unsafe Array($0) }
-        guard let (date, rest) = Self.date(in: given[...], order, &layout) else { return nil }
-        let bytes: [UInt8] = date + Self.time(in: rest)
-        self.init(iso: unsafe bytes.span.bytes)
+        var iso: JSONWriter = JSONWriter()
+        guard let end = Self.date(in: text, order, &layout, to: &iso) else { return nil }
+        Self.time(in: text.extracting(droppingFirst: end), to: &iso)
+        self.init(iso: iso.bytes)
         self.layout = layout
     }
 
@@ -53,61 +53,74 @@ struct DateText {
         hasZone = hasTime && end < text.byteCount
     }
 
-    /// Brings the date at the front of a text into the order and the widths of ISO 8601; nil if its order is not known.
+    /// Writes the date at the front of a text as ISO 8601 has it, and returns its end; nil if its order is not known.
     private static func date(
-        in text: ArraySlice<UInt8>, _ order: FileOptions.DateOrder?, _ layout: inout Layout
-    ) -> (date: [UInt8], rest: ArraySlice<UInt8>)? {
-        var rest: ArraySlice<UInt8> = text
-        func take(while isPart: (UInt8) -> Bool) -> ArraySlice<UInt8> {
-            let part: ArraySlice<UInt8> = rest.prefix(while: isPart)
-            rest = rest[part.endIndex...]
-            return part
-        }
-        var parts: [ArraySlice<UInt8>] = []
-        var separators: [ArraySlice<UInt8>] = []
-        var namePosition: Int?
+        in text: RawSpan, _ order: FileOptions.DateOrder?, _ layout: inout Layout,
+        to iso: inout JSONWriter
+    ) -> Int? {
+        var parts: InlineArray<3, (number: Int, width: Int)> = .init(repeating: (0, 0))
+        var (index, namePosition): (Int, Int?) = (0, nil)
+        // The character between the numbers; zero unless it is the same single one.
+        var separator: UInt8 = 0
         for position in 0..<3 {
-            if position > 0 { separators.append(take(while: " ,-./".utf8.contains)) }
-            parts.append(take { $0 &- 0x30 < 10 })
-            guard parts[position].isEmpty else { continue }
-            let name: [UInt8] = take { ($0 | 0x20) &- 0x61 < 26 }.map { $0 | 0x20 }
+            let gap: Int = index
+            while position > 0, text[at: index] == 0x20 || 0x2c...0x2f ~= text[at: index] {
+                index += 1
+            }
+            let isSame: Bool = index == gap + 1 && (position == 1 || text[at: gap] == separator)
+            separator = isSame ? text[at: gap] : 0
+            let start: Int = index
+            index = text.endOfDigits(from: start)
+            guard index - start <= 4 else { return nil }
+            parts[position].width = index - start
+            for place in start..<index {
+                parts[position].number = parts[position].number * 10 + Int(text[at: place] & 15)
+            }
+            guard index == start else { continue }
+            while (text[at: index] | 0x20) &- 0x61 < 26 { index += 1 }
+            let name: [UInt8] = (start..<index).map { text[at: $0] | 0x20 }
             guard name.count >= 3, position < 2, namePosition == nil,
                 let month = months.firstIndex(where: { $0.starts(with: name) })
             else { return nil }
-            parts[position] = ArraySlice(String(month + 1).utf8)
+            parts[position] = (month + 1, 2)
             namePosition = position
         }
-        guard
-            namePosition != nil
-                || separators[0] == separators[1] && separators[0].count == 1
-                    && separators[0].allSatisfy("-./".utf8.contains)
-        else { return nil }
-        if parts[0].count != 4 {
-            let isDotted: Bool = separators[0].first == UInt8(ascii: ".")
+        // Without a name, it is a hyphen, a dot or a slash.
+        guard namePosition != nil || separator >= 0x2d else { return nil }
+        if parts[0].width != 4 {
+            let isDotted: Bool = separator == UInt8(ascii: ".")
             if namePosition == nil { layout = isDotted ? .dotted : .ordered }
             guard
                 let order = namePosition.map({ $0 == 0 ? .mdy : .dmy }) ?? order
                     ?? (isDotted ? .dmy : nil)
             else { return nil }
-            parts = order == .dmy ? parts.reversed() : [parts[2], parts[0], parts[1]]
+            parts.swapAt(0, 2)
+            if order == .mdy { parts.swapAt(1, 2) }
         }
-        let padded: [ArraySlice<UInt8>] = parts.map { $0.count == 1 ? [0x30] + $0 : $0 }
-        return (Array(padded.joined(separator: [UInt8(ascii: "-")])), rest)
+        guard parts[0].width == 4, parts[1].width <= 2, parts[2].width <= 2 else { return nil }
+        for position in 0..<3 {
+            if position > 0 { iso.write("-") }
+            iso.write(digits: UInt64(parts[position].number), width: position == 0 ? 4 : 2)
+        }
+        return index
     }
 
-    /// Brings what follows a date, such as `, 5:30 PM`, into the form of ISO 8601.
-    private static func time(in text: ArraySlice<UInt8>) -> [UInt8] {
-        var time: [UInt8] = Array(text.dropFirst(text.first == UInt8(ascii: ",") ? 1 : 0))
-        if time.dropFirst(2).first == UInt8(ascii: ":") { time.insert(0x30, at: 1) }
-        guard time.count > 7,
-            let half = ["am", "pm"].firstIndex(where: {
-                $0.utf8.elementsEqual(time.suffix(2).lazy.map { $0 | 0x20 })
-            }), let hour = UInt8(String(decoding: time[1...2], as: UTF8.self)), 1...12 ~= hour
-        else { return time }
-        time.removeLast(time[time.count - 3] == 0x20 ? 3 : 2)
-        let whole: UInt8 = hour % 12 + 12 * UInt8(half)
-        time[1...2] = [0x30 + whole / 10, 0x30 + whole % 10]
-        return time
+    /// Writes what follows a date, such as `, 5:30 PM`, as ISO 8601 has it.
+    private static func time(in given: RawSpan, to iso: inout JSONWriter) {
+        let text: RawSpan = given.extracting(droppingFirst: given.has(",", at: 0) ? 1 : 0)
+        let colon: Int = text.endOfDigits(from: 1)
+        guard 2...3 ~= colon, text.has(":", at: colon) else { return iso.write(verbatim: text) }
+        var hour: UInt8 = (colon == 3 ? text[at: 1] & 15 : 0) * 10 + text[at: colon - 1] & 15
+        var end: Int = text.byteCount
+        let half: Unicode.Scalar = Unicode.Scalar(text[at: end - 2] | 0x20)
+        if half == "a" || half == "p", text[at: end - 1] | 0x20 == UInt8(ascii: "m"), 1...12 ~= hour
+        {
+            hour = hour % 12 + (half == "p" ? 12 : 0)
+            end -= text.has(" ", at: end - 3) ? 3 : 2
+        }
+        iso.write(verbatim: text.extracting(first: 1))
+        iso.write(digits: UInt64(hour), width: 2)
+        iso.write(verbatim: text.extracting(colon..<end))
     }
 
     /// Whether it has digits that a time in microseconds would lose.
