@@ -1,4 +1,5 @@
 import Configuration
+import Foundation
 import Testing
 
 struct SettingTests {
@@ -56,5 +57,16 @@ struct SettingTests {
         } throws: { error in
             (error as? SettingError)?.message.contains("[hidden]") == true
         }
+    }
+}
+
+struct ReferenceTests {
+    @Test func `docs-configuration is what the tables say`() throws {
+        let page = URL(filePath: "docs/reference/configuration.md")
+        if ProcessInfo.processInfo.environment["RENDER_DOCS"] == "1" {
+            try Reference.render().write(to: page, atomically: true, encoding: .utf8)
+        }
+        let text = try String(contentsOf: page, encoding: .utf8)
+        #expect(text == Reference.render(), "`make docs` renders it")
     }
 }
