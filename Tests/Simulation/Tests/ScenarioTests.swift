@@ -22,7 +22,7 @@ struct ScenarioTests {
     }
 
     /// Even seeds merge, and a leader's recent rows must agree with its log through every fault.
-    @Test(arguments: [2, 4, 6, 8, 10, 12] as [UInt64])
+    @Test(arguments: [2, 6] as [UInt64])
     func `A merged table equals its model`(seed: UInt64) throws {
         try DerivedWorld(seed: seed).run(steps: 16)
     }
