@@ -109,6 +109,16 @@ def test_an_import_is_seen_whole_when_its_commit_returns(api):
         assert len(rows(api, "whole", "id")[0]) == 6 * commits
 
 
+def test_a_minimal_answer_has_outcomes_only_if_a_row_is_not_written(api, monkeypatch):
+    Topic(api, "counted", {"text": "string"}, "max.message.bytes=200")
+    assert [each["offset"] for each in change(api, "counted", *[{"insert": {"text": ""}}] * 2)["records"]] == [0, 1]
+    monkeypatch.setitem(api.headers, "Prefer", "return=minimal")
+    assert change(api, "counted", {"insert": {"text": ""}}) == {"written": 1}
+    # The record fits the limit, and its batch does not.
+    answer = change(api, "counted", {"insert": {"text": ""}}, {"insert": {"text": "x" * 180}}, status=207)
+    assert [(each["written"], each["offset"], bool(each["error"])) for each in answer["records"]] == [(True, 3, False), (False, None, True)]
+
+
 def test_an_update_shows_no_masked_field():
     with served("strom.api.masked.fields=cards:value.card") as api:
         topic = Topic(api, "cards", {"id": "long", "n": "long", "card": "string"}, *INDEXED, key=["id"])
