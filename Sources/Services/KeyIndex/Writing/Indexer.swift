@@ -30,6 +30,8 @@ final class Indexer {
     private static let retryMs: Int64 = 5000
     /// A round leaves the rest of a pass to the next one after so much time, because lookups may wait.
     private static let timeSliceMs: Int64 = 10
+    /// A batch stops growing after so much of a round, because a lookup that comes later waits for its writing.
+    private static let maxGrowthMs: Int64 = 100
 
     init(_ context: IndexContext) { self.context = context }
 
@@ -50,7 +52,11 @@ final class Indexer {
             try plan(on: broker)
             func visit(_ name: String, isAwaited: Bool) throws(KeyValueStoreError) {
                 let hasMore: Bool? = try topics[name]?.proceed(
-                    isAwaited: isAwaited, isHurried: { !awaited.isEmpty || lookupWaits() },
+                    isAwaited: isAwaited,
+                    isHurried: {
+                        !awaited.isEmpty || lookupWaits()
+                            || broker.clock().milliseconds(since: now) > Self.maxGrowthMs
+                    },
                     on: broker, wake: wake)
                 if hasMore == true { wantsPass = true }
             }

@@ -65,7 +65,7 @@ final class TopicIndexer {
 
     /// Writes a batch of new records, one of reindexing and one of the sweep; returns whether there is more to do at once.
     ///
-    /// The batch of a backlog grows until a lookup waits, which `isHurried` tells.
+    /// The batch of a backlog grows until `isHurried` says that lookups could suffer.
     func proceed(
         isAwaited: Bool, isHurried: () -> Bool, on broker: BrokerCore,
         wake: @escaping @Sendable () -> Void
