@@ -11,8 +11,8 @@ from lib.timing import at_most
 
 from .words import LOST, NAMES, TOPIC_EXISTS, Memory, await_images, await_voters, controller, create, delete_topics, known, quorum, topics
 
-# Kafka's default: so long a follower waits for a controller that is silent.
-FETCH_TIMEOUT = 2.0
+# So long a follower waits for a controller that is silent.
+FETCH_TIMEOUT = 1.0
 # The goals are for a machine of its own. Where others work at the same time, all may take four times as long.
 GENEROUS = 4
 
