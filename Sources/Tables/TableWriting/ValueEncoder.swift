@@ -107,7 +107,7 @@ final class ValueEncoder {
         }
         let policy: WritePlan.Policy = WritePlan.Policy(prefersDefaults: prefersDefaults)
         let start: Int = out.count
-        out.append(unsafe frame.span.bytes)
+        Self.append(frame, to: &out)
         if let plan = current.plan {
             try current.append(row, over: nothing, policy, by: plan, to: &out)
         } else if !current.append(json: row, to: &out) {
@@ -211,10 +211,15 @@ final class ValueEncoder {
         return bytes
     }
 
+    /// The optimizer refuses a span of a class's variable.
+    private static func append(_ frame: [UInt8], to out: inout ByteBuffer) {
+        out.append(unsafe frame.span.bytes)
+    }
+
     private func append(fields: JSON, _ policy: WritePlan.Policy, to out: inout ByteBuffer)
         throws(DataError)
     {
-        out.append(unsafe frame.span.bytes)
+        Self.append(frame, to: &out)
         let start: Int = out.count
         try current?.append(tree: isStruct ? fields : fields["value"] ?? .null, policy, to: &out)
         try jsonDecoder?.check(out.bytes.extracting(droppingFirst: start).array)
