@@ -18,6 +18,8 @@ struct BrokerHolds: Sendable {
 
     private var reports: [Int32: (epoch: Int64, report: PeerReport)] = [:]
     private var silences: [Int32: Silence] = [:]
+    /// The brokers that have sent this controller a heartbeat.
+    private var heard: Set<Int32> = []
 
     private static let minHoldMs: Int64 = 10_000
     /// A hold doubles up to this time, if it begins within this time after the last one.
@@ -26,6 +28,7 @@ struct BrokerHolds: Sendable {
     var hasReports: Bool { !reports.isEmpty }
 
     mutating func note(_ heartbeat: Heartbeat) {
+        heard.insert(heartbeat.broker)
         reports[heartbeat.broker] =
             heartbeat.peers.isEmpty ? nil : (heartbeat.epoch, heartbeat.peers)
     }
@@ -44,7 +47,11 @@ struct BrokerHolds: Sendable {
         {
             return .silent
         }
-        return witnesses.values.count { $0.slow.contains(id) } >= 2 ? .slow : nil
+        // A new controller ends no hold before the witnesses have told it what they know.
+        let unheard: Int =
+            image.brokers[id]?.heldOut == .slow
+            ? image.brokers.count { $0 != id && !$1.isFenced && !heard.contains($0) } : 0
+        return witnesses.values.count { $0.slow.contains(id) } + unheard >= 2 ? .slow : nil
     }
 
     /// Returns why a broker is to be held out from now on; `isSilent` says whether it is so to the controller.

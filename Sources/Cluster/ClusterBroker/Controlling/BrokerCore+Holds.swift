@@ -39,16 +39,21 @@ extension BrokerCore {
             }
         }
         let brokers: [Int32: BrokerImage] = image.brokers
-        guard brokers[nodeID]?.heldOut == .slow else { return }
-        handOverQuorum(because: "this broker is slow") { brokers[$0]?.heldOut == nil }
+        guard brokers[nodeID]?.heldOut == .slow,
+            handOverQuorum(toAble: { brokers[$0]?.heldOut == nil })
+        else { return }
+        brokerLog.log.warning("this broker is slow; another voter becomes the controller")
     }
 
     /// Resigns as the leader of the quorum if a majority of the voters, without this one, is able to go on.
-    func handOverQuorum(because reason: String, isAble: (Int32) -> Bool) {
+    ///
+    /// - Returns: whether it resigns.
+    func handOverQuorum(toAble isAble: (Int32) -> Bool) -> Bool {
         let voters: [Int32] = quorum.state.withLock { $0.node.voters.ids.map(\.rawValue) }
-        guard 2 * voters.count(where: { $0 != nodeID && isAble($0) }) > voters.count else { return }
+        guard 2 * voters.count(where: { $0 != nodeID && isAble($0) }) > voters.count else {
+            return false
+        }
         quorum.step(.appendRefused, mayWait: false)
-        guard quorum.state.withLock({ $0.node.epochStart == nil }) else { return }
-        brokerLog.handsOverQuorum(because: reason)
+        return quorum.state.withLock { $0.node.epochStart == nil }
     }
 }

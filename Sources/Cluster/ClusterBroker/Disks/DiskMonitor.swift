@@ -162,8 +162,7 @@ extension BrokerCore {
     func handOverQuorum() {
         guard let fault = storage.disks.metadataFault, controller.isActive else { return }
         let reports: DiskReports = controller.diskReports
-        handOverQuorum(because: "the disk is \(fault.rawValue)") {
-            reports[$0]?.isMetadataDoubtful != true
-        }
+        guard handOverQuorum(toAble: { reports[$0]?.isMetadataDoubtful != true }) else { return }
+        brokerLog.handsOverQuorum(because: "the disk is \(fault.rawValue)")
     }
 }
