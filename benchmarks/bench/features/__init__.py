@@ -21,7 +21,7 @@ Figures = Iterator[tuple[str, float]]
 SERVED = ("strom.admin.listener=HTTP://127.0.0.1:0", "strom.admin.services=all")
 ONE_LOOP = (*SERVED, "strom.loops=1")
 FORMATS = ("bytes", "avro", "protobuf", "json")
-PAUSE: dict[str, Any] = dict(fault="freeze", victim="broker", producers="all", tls=0, clients=0, rate=200, seconds=12)
+PAUSE: dict[str, Any] = dict(fault="freeze", victim="broker", producers="all", tls=0, clients=0, rate=200, seconds=12, setting="")
 # The most that a parameter is with --pace check.
 SMALL = {"seconds": 1, "samples": 1, "mebibytes": 16, "segments": 6, "partitions": 8, "topics": 10,
          "groups": 10, "schemas": 10, "stalled": 100, "commits": 1, "keys": 2000, "orders": 2000, "records": 20_000, "objects": 20,

@@ -35,24 +35,32 @@ class Trial:
         self.brokers: Brokers = brokers
         self.producers: dict[Kind, Process] = producers
         self.consumers: dict[Kind, Process] = consumers
+        self.clients: list[Process] = [*producers.values(), *consumers.values()]
         self.rate: int = rate
         #: When each record was sent.
         self.sent: list[float] = []
+
+    def send(self) -> None:
+        self.sent.append(time.monotonic())
+        for producer in self.producers.values():
+            producer.send(len(self.sent) - 1)
+
+    def have_all_begun(self) -> bool:
+        """Sends one more record, because kcat tells of a delivery only when it reads the next one."""
+        self.send()
+        return all(client.places for client in self.clients)
 
     def load(self, is_over: Callable[[float], bool], step: Callable[[float], None] = lambda _: None) -> None:
         """Sends records at the rate. Both functions get the seconds since this call."""
         begun, first = time.monotonic(), len(self.sent)
         while not is_over(elapsed := time.monotonic() - begun):
             step(elapsed)
-            self.sent.append(time.monotonic())
-            for producer in self.producers.values():
-                producer.send(len(self.sent) - 1)
+            self.send()
             time.sleep(max(0, begun + (len(self.sent) - first) / self.rate - time.monotonic()))
 
     def has_caught_up(self) -> bool:
         """Whether no client is more than half a second's records behind."""
-        clients: list[Process] = [*self.producers.values(), *self.consumers.values()]
-        return all(len(client.places) > len(self.sent) - self.rate / 2 for client in clients)
+        return all(len(client.places) > len(self.sent) - self.rate / 2 for client in self.clients)
 
     def log(self, topic: str, address: str) -> dict[Place, int]:
         """The number of the record at each place."""
@@ -127,7 +135,7 @@ def topic_of(producer: int) -> str:
 
 def measure(run: Any, given: Any) -> Figures:
     jars.install()
-    with running(run, bool(given.tls), given.fault == "cut") as (brokers, authority, links), contextlib.ExitStack() as stack:
+    with running(run, given) as (brokers, authority, links), contextlib.ExitStack() as stack:
         def start(command: list[str]) -> Process:
             return stack.enter_context(contextlib.closing(Process(command)))
 
@@ -138,13 +146,13 @@ def measure(run: Any, given: Any) -> Figures:
             kind: start(kind.command("-P", topic_of(index), brokers.bootstrap, authority)) for index, kind in enumerate(kinds)}
         consumers: dict[Kind, Process] = {kind: start(kind.command("-C", topic_of(0), brokers.bootstrap, authority)) for kind in CONSUMERS}
         trial: Trial = Trial(brokers, producers, consumers, given.rate)
-        trial.load(lambda seconds: all(each.places for each in [*producers.values(), *consumers.values()]) or seconds > PATIENCE)
+        until(trial.have_all_begun, "the first records", 3 * PATIENCE, 0.2, ())
         crowd: Process | None = None
         if given.clients:
             crowd = start([sys.executable, f"{HERE}/crowd.py", "crowd", str(given.clients), *brokers.bootstrap.split(",")])
             until(lambda: crowd.lines, "the crowd", 3 * PATIENCE)
         trial.load(lambda seconds: seconds > WARM_UP and trial.has_caught_up() or seconds > PATIENCE)
-        assert trial.has_caught_up(), [each.lines[-3:] for each in [*producers.values(), *consumers.values()]]
+        assert trial.has_caught_up(), f"not all of {len(trial.sent)} records: {[(len(each.places), each.lines[-1:]) for each in trial.clients]}"
 
         others: list[int] = sorted(set(IDS) - {controller := brokers.controller})
         victims: list[int] = [controller] if given.victim == "controller" else others if given.fault == "cut" else others[:1]

@@ -40,14 +40,14 @@ class KafkaNode(Node):
 class Brokers(Cluster):
     """Clients have a listener of their own. With `links`, the brokers reach each other through its proxies."""
 
-    def __init__(self, run: Any, certificates: Certificates | None, links: Links | None) -> None:
+    def __init__(self, run: Any, setting: str, certificates: Certificates | None, links: Links | None) -> None:
         super().__init__([])
         clients, peers, doors, controllers = (list(free_ports(3)) for _ in range(4))
         doors = doors if links else peers
         voters: str = ",".join(f"{number}@127.0.0.1:{port}" for number, port in zip(IDS, controllers))
         shared: list[str] = [
             "process.roles=broker,controller", f"controller.quorum.voters={voters}", "controller.listener.names=CONTROLLER",
-            "inter.broker.listener.name=PEERS",
+            "inter.broker.listener.name=PEERS", *filter(None, [setting]),
             f"listener.security.protocol.map=CLIENTS:{'SSL' if certificates else 'PLAINTEXT'},PEERS:PLAINTEXT,CONTROLLER:PLAINTEXT"]
         if certificates:
             shared += ["ssl.keystore.type=PEM", f"ssl.keystore.location={certificates.broker()}"]
@@ -90,12 +90,12 @@ def leader(partition: int) -> int:
 
 
 @contextlib.contextmanager
-def running(run: Any, has_tls: bool, has_links: bool) -> Iterator[tuple[Brokers, str | None, Links | None]]:
+def running(run: Any, given: Any) -> Iterator[tuple[Brokers, str | None, Links | None]]:
     """The brokers, the file of their certificates' authority, and their links."""
     with contextlib.ExitStack() as stack:
-        certificates: Certificates | None = Certificates(stack.enter_context(tempfile.TemporaryDirectory())) if has_tls else None
-        links: Links | None = stack.enter_context(contextlib.closing(Links())) if has_links else None
-        brokers: Brokers = stack.enter_context(Brokers(run, certificates, links))
+        certificates: Certificates | None = Certificates(stack.enter_context(tempfile.TemporaryDirectory())) if given.tls else None
+        links: Links | None = stack.enter_context(contextlib.closing(Links())) if given.fault == "cut" else None
+        brokers: Brokers = stack.enter_context(Brokers(run, given.setting, certificates, links))
         brokers.start()
         for address in brokers.plain.values():
             until(lambda address=address: len(clusters.ids(address)) == len(IDS), "three brokers", 180, 0.2)
