@@ -103,10 +103,12 @@ import Testing
         _ = try api.broker.controller.decide(now: api.context.wallTime) {
             $0.add(.partitionChange(record))
         }
-        var image = api.broker.image
-        image.brokers[2]?.heldOut = .silent
-        _ = api.context.take(image)
+        let before = api.context.image
         api.settle()
+        var after = api.context.image
+        after.brokers[2]?.heldOut = .silent
+        api.context.nudges.note(from: before, to: after, in: api.context)
+        try #require(api.context.nudges.round == 1)
     }
 
     @Test func `an older connection gets one hint, and a newer one none`() throws {
@@ -208,7 +210,7 @@ import Testing
 
     @Test func `a client keeps a silent broker that may still lead its partitions`() throws {
         _ = try api.broker.controller.createTopics(
-            [NewTopic(name: "kept", assignments: [(partition: 0, brokers: [2])])],
+            [NewTopic(name: "kept", assignments: [(partition: 0, brokers: [2, 1])])],
             now: api.context.wallTime)
         api.settle()
         let client = try connect()
