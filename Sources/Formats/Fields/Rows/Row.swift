@@ -136,8 +136,8 @@ extension Row {
         var cell: Int = end
         for _ in 0..<count {
             cell = (cell == 0 ? count : cell) - 1
-            if cells[cell].name.range.count == wanted.byteCount, cells[cell].isPresent,
-                name(of: cell).compare(wanted) == 0
+            if bytes.bytes.has(at: cells[cell].name.range, 0..<wanted.byteCount, of: wanted),
+                cells[cell].isPresent
             {
                 return cell
             }

@@ -186,11 +186,24 @@ final class ApiCall {
     /// The estimate is two copies of the text and 80 bytes for each value. Commas and opening brackets give an upper
     /// bound for the number of values.
     func bodyText() throws -> [UInt8] {
-        let values = request.body.count {
-            $0 == UInt8(ascii: ",") || $0 == UInt8(ascii: "[") || $0 == UInt8(ascii: "{")
-        }
+        let values: Int = Self.countOfValues(in: request.body)
         try hold(2 * request.body.count + 80 * values)
         return request.body.starts(with: [0xef, 0xbb, 0xbf])
             ? Array(request.body[3...]) : request.body
+    }
+
+    /// Counts commas and opening brackets, eight bytes at a time; `[` and `{` differ in one bit.
+    private static func countOfValues(in body: [UInt8]) -> Int {
+        let text: RawSpan = unsafe body.span.bytes
+        let (ones, low): (UInt64, UInt64) = (0x0101_0101_0101_0101, 0x7f7f_7f7f_7f7f_7f7f)
+        func zeros(_ word: UInt64) -> UInt64 { ~(((word & low) &+ low) | word | low) }
+        var count: UInt64 = 0
+        for index in 0..<(body.count + 7) / 8 {
+            let word: UInt64 = text.word(at: 8 * index)
+            let marks: UInt64 =
+                zeros(word ^ (ones &* 0x2c)) | zeros((word | (ones &* 0x20)) ^ (ones &* 0x7b))
+            count &+= ((marks &>> 7) &* ones) &>> 56
+        }
+        return Int(count)
     }
 }

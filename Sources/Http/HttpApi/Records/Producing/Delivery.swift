@@ -255,12 +255,13 @@ final class Delivery {
         var parts: [(partition: Int32, byteCount: Int)] = []
         var readAt: [Int32: Offset] = [:]
         for batch in batches {
-            var builder = RecordBatchBuilder()
+            // A record takes about twelve bytes besides its own.
+            var builder = RecordBatchBuilder(capacity: size(of: batch) + 12 * batch.count)
             for index in batch {
                 records.append(entries[index].record, at: entries[index].timestamp, to: &builder)
             }
             let partition = entries[batch[batch.startIndex]].partition
-            readAt[partition] = batch.compactMap { entries[$0].readAt }.min()
+            readAt[partition] = batch.lazy.compactMap { self.entries[$0].readAt }.min()
             transaction?.stamp(&builder.header, for: partition)
             let start: Int = bytes.count
             builder.finish(into: &bytes)
