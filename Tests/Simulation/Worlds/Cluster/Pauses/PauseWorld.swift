@@ -66,6 +66,8 @@ package final class PauseWorld: SeededWorld {
     // MARK: Trials
 
     private func run(_ fault: Fault, raisingLevel raisesLevel: Bool) throws {
+        // After an earlier fault, a leader excuses late followers for up to half a minute.
+        if trialCount > 0, fault == .cutLink || fault == .stutter { try world.pass(30_000) }
         let trial: Trial = try beginTrial(allowing: fault.allowance)
         let durationMs: Int = random.pick([400, 900, 1_500, 3_000, 4_500, 4_500, 16_000])
         trial.beginClients(lateMs: random.number(in: 1_000..<3_000))
