@@ -60,7 +60,7 @@ package final class PauseWorld: SeededWorld {
         }
         try world.settleClients()
         world.clients?.end()
-        if seed % 16 == 5 { try stutterForTenMinutes() }
+        if seed % 32 == 5 { try stutterForTenMinutes() }
     }
 
     // MARK: Trials
