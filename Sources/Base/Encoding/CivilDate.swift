@@ -28,7 +28,7 @@ package struct CivilDate: Equatable, Sendable {
         self.year = year
         self.month = month
         self.day = day
-        guard self == CivilDate(daysSinceEpoch: daysSinceEpoch) else { return nil }
+        guard day <= 28 || self == CivilDate(daysSinceEpoch: daysSinceEpoch) else { return nil }
     }
 
     /// The days since 1970-01-01.

@@ -196,7 +196,9 @@ final class ApiCall {
     private static func countOfValues(in body: [UInt8]) -> Int {
         let text: RawSpan = unsafe body.span.bytes
         let (ones, low): (UInt64, UInt64) = (0x0101_0101_0101_0101, 0x7f7f_7f7f_7f7f_7f7f)
-        func zeros(_ word: UInt64) -> UInt64 { ~(((word & low) &+ low) | word | low) }
+        @inline(always) func zeros(_ word: UInt64) -> UInt64 {
+            ~(((word & low) &+ low) | word | low)
+        }
         var count: UInt64 = 0
         for index in 0..<(body.count + 7) / 8 {
             let word: UInt64 = text.word(at: 8 * index)
