@@ -13,8 +13,16 @@ import Syscalls
 /// One thread writes the index, round after round. Lookups that may block run on other threads. A lookup that finds the
 /// index behind the log waits for a round, which visits the lookup's topic first, and then tries again.
 final class RunningIndex: Sendable {
+    private struct Waiter {
+        let topic: String
+        let deadline: Instant
+        let resume: @Sendable (()) -> Void
+    }
+
     private struct State {
-        var waiting: [(topic: String, resume: @Sendable (()) -> Void)] = []
+        /// The lookups that wait for the next round, and for the end of the one under way.
+        var waiting: [Waiter] = []
+        var served: [Waiter] = []
         /// The size of all requests that are not answered yet.
         var byteCount: Int = 0
         var isRoundQueued: Bool = false
@@ -47,9 +55,17 @@ final class RunningIndex: Sendable {
         markers = MarkerWait(readers)
     }
 
-    /// Makes the indexer visit every topic soon.
+    /// Makes the indexer visit every topic soon, and lets overdue lookups answer, since a round can be slow.
     func wake() {
-        state.withLock { $0.wantsPass = true }
+        let now: Instant = writer.broker.clock()
+        let overdue: [Waiter] = state.withLock { state in
+            let overdue: [Waiter] = (state.served + state.waiting).filter { $0.deadline <= now }
+            state.served.removeAll { $0.deadline <= now }
+            state.waiting.removeAll { $0.deadline <= now }
+            state.wantsPass = true
+            return overdue
+        }
+        for waiter in overdue { waiter.resume(()) }
         queueRound()
     }
 
@@ -64,7 +80,7 @@ final class RunningIndex: Sendable {
     private func runRound() {
         let due = state.withLock { state -> State in
             let before = state
-            state.waiting = []
+            state.served = exchange(&state.waiting, with: [])
             state.isRoundQueued = false
             state.wantsPass = false
             return before
@@ -77,7 +93,7 @@ final class RunningIndex: Sendable {
                 on: writer.broker
             ) { [weak self] in self?.wake() }
         }
-        for waiting in due.waiting { waiting.resume(()) }
+        for waiter in state.withLock({ exchange(&$0.served, with: []) }) { waiter.resume(()) }
         if hasMore { queueRound() }
     }
 
@@ -135,7 +151,9 @@ final class RunningIndex: Sendable {
             }
             tries += 1
             try await readers.result { (resume: @escaping @Sendable (()) -> Void) in
-                state.withLock { $0.waiting.append((request.topic, resume)) }
+                let waiter: Waiter = Waiter(
+                    topic: request.topic, deadline: time.upperBound, resume: resume)
+                state.withLock { $0.waiting.append(waiter) }
                 if tries <= Self.eagerTries { queueRound() }
             }
         }
