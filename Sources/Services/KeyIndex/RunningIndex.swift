@@ -57,7 +57,7 @@ final class RunningIndex: Sendable {
 
     /// Makes the indexer visit every topic soon, and lets overdue lookups answer, since a round can be slow.
     func wake() {
-        let now: Instant = writer.broker.clock()
+        let now: Instant = readers.now
         let overdue: [Waiter] = state.withLock { state in
             let overdue: [Waiter] = (state.served + state.waiting).filter { $0.deadline <= now }
             state.served.removeAll { $0.deadline <= now }
