@@ -76,20 +76,20 @@ struct CellWriter {
         }
         switch kind {
         case .long:
-            guard let whole = number.long(text), !isSmall || Int32(exactly: whole) != nil else {
+            guard let whole = number.value.integer, !isSmall || Int32(exactly: whole) != nil else {
                 return false
             }
             json.write(integer: whole)
             return true
         case .decimal:
-            guard number.needed.whole <= digits.whole, number.needed.scale <= digits.scale else {
-                return false
-            }
+            guard number.mayExceed(digits) else { break }
+            let needed: (whole: Int, scale: Int) = number.value.needed
+            guard needed.whole <= digits.whole, needed.scale <= digits.scale else { return false }
             guard number.hasExponent || number.scale > digits.scale else { break }
             json.write(verbatim: Self.shortest(number.plain(text)))
             return true
         default:
-            guard number.needed.whole > 15 else { break }
+            guard number.mayExceed((15, .max)), number.value.needed.whole > 15 else { break }
             let plain: String = number.plain(text)
             guard let near = Double(plain), near.isFinite, kind == .double || Float(near).isFinite
             else { return false }

@@ -16,19 +16,15 @@ struct NumberGuess {
 
         mutating func add(_ number: NumberText, _ text: RawSpan) {
             written = (max(written.whole, number.wholeDigits), max(written.scale, number.scale))
-            needed = (
-                max(needed.whole, number.needed.whole), max(needed.scale, number.needed.scale)
-            )
-            fitsLong =
-                fitsLong && needed.scale == 0
-                && (number.needed.whole < 19 || number.long(text) != nil)
-            fitsInt =
-                fitsInt && fitsLong
-                && (number.needed.whole < 10
-                    || number.long(text).flatMap(Int32.init(exactly:)) != nil)
+            if number.mayExceed(needed) {
+                let own: (whole: Int, scale: Int) = number.value.needed
+                needed = (max(needed.whole, own.whole), max(needed.scale, own.scale))
+            }
+            fitsLong = fitsLong && needed.scale == 0 && (needed.whole < 19 || number.value.integer != nil)
+            fitsInt = fitsInt && fitsLong && (needed.whole < 10 || number.value.integer.flatMap(Int32.init(exactly:)) != nil)
             fitsDouble = fitsDouble && number.fitsDouble(text)
             hasExponent = hasExponent || number.hasExponent
-            sum += number.estimate
+            sum += number.value.double
         }
     }
 
@@ -84,7 +80,7 @@ struct NumberGuess {
     func isSum(_ text: String) -> Bool {
         [(point, FileOptions.DecimalMark.point), (comma, .comma)].contains { digits, mark in
             guard let sum = digits?.sum,
-                let given = text.withBytes({ NumberText($0, mark)?.estimate })
+                let given = text.withBytes({ NumberText($0, mark)?.value.double })
             else {
                 return false
             }

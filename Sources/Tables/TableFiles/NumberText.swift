@@ -4,31 +4,24 @@ import SchemaCore
 /// How a file writes a number, such as `-1,234.50`, `1.234,50` or `1 234,50`.
 ///
 /// A text with a leading zero or a plus sign is no number, because a postal code or a phone number would lose them.
-/// It does not keep its text, so what needs the digits takes that again.
+/// It does not keep its text, so what needs the spelling takes that again.
 struct NumberText {
+    let value: DecimalNumber
     /// The digits that are written before and behind the mark.
     private(set) var wholeDigits: Int = 0
     private(set) var scale: Int = 0
-    /// The digits that its value needs before and behind the point: 3 and 1 for `1.2550E+02`.
-    private(set) var needed: (whole: Int, scale: Int) = (0, 0)
     private(set) var hasExponent: Bool = false
     private(set) var isGrouped: Bool = false
     /// Whether it has a point or a comma, so that it depends on the decimal mark.
     private(set) var hasMark: Bool = false
-    /// About its value if it has no exponent, which is cheaper than the nearest double.
-    private(set) var estimate: Double = 0
     /// Whether JSON writes it in the same way.
     private var isPlain: Bool = true
-    private var isNegative: Bool = false
-    private var exponent: Int = 0
 
     init?(_ text: RawSpan, _ mark: FileOptions.DecimalMark) {
         let (point, comma): (UInt8, UInt8) = (UInt8(ascii: "."), UInt8(ascii: ","))
         let (decimal, other): (UInt8, UInt8) = mark == .point ? (point, comma) : (comma, point)
         var position: Int = 0
         var hasPlainSigns: Bool = true
-        // The digits so far: their number, their value, and the places of the first and behind the last that is no zero.
-        var (count, value, first, end): (Int, Double, Int, Int) = (0, 0, 0, 0)
         @inline(always) func take(_ wanted: UInt8) -> Bool {
             let (sign, length): (UInt8, Int) = Self.sign(in: text, at: position)
             guard sign == wanted else { return false }
@@ -36,18 +29,15 @@ struct NumberText {
             if length > 1 { hasPlainSigns = false }
             return true
         }
-        @inline(always) func digits() -> Int {
-            let before: Int = count
+        var number: DecimalNumber = DecimalNumber(isNegative: take(UInt8(ascii: "-")))
+        @inline(always) func digits(areBehindPoint: Bool = false) -> Int {
+            let start: Int = position
             while case let digit = text[at: position] &- 0x30, digit < 10 {
-                if end == 0 { first = count }
-                count &+= 1
-                end = digit == 0 ? end : count
-                value = value * 10 + Double(digit)
+                number.append(digit, isBehindPoint: areBehindPoint)
                 position &+= 1
             }
-            return count &- before
+            return position &- start
         }
-        isNegative = take(UInt8(ascii: "-"))
         let beginsWithZero: Bool = text.has("0", at: position)
         wholeDigits = digits()
         let next: UInt8 = Self.sign(in: text, at: position).ascii
@@ -58,28 +48,24 @@ struct NumberText {
             isGrouped = true
         }
         if take(decimal) {
-            scale = digits()
+            scale = digits(areBehindPoint: true)
             guard scale > 0 else { return nil }
         }
         if text[at: position] | 0x20 == UInt8(ascii: "e") {
             position += 1
-            let mantissa: (Double, Int, Int) = (exchange(&value, with: 0), first, end)
+            let mantissa: DecimalNumber = exchange(&number, with: DecimalNumber(0))
             let sign: Int = take(UInt8(ascii: "-")) ? -1 : 1
             if sign > 0 { _ = take(UInt8(ascii: "+")) }
             guard 1...3 ~= digits() else { return nil }
-            exponent = sign * Int(value)
+            let power: Int = sign * Int(exchange(&number, with: mantissa).digits)
+            number.exponent += power
             hasExponent = true
-            (value, first, end) = mantissa
         }
         guard position == text.byteCount, wholeDigits + scale > 0,
             !beginsWithZero || wholeDigits == 1
         else { return nil }
-        if end > 0 {
-            needed = (max(0, wholeDigits + exponent - first), max(0, end - wholeDigits - exponent))
-        }
+        value = number
         hasMark = scale > 0 || isGrouped && grouping == other
-        for _ in 0..<scale { value *= 0.1 }
-        estimate = isNegative ? -value : value
         isPlain = hasPlainSigns && !isGrouped && wholeDigits > 0 && (scale == 0 || mark == .point)
     }
 
@@ -106,7 +92,7 @@ struct NumberText {
     /// Appends the number as JSON writes it.
     func write(_ text: RawSpan, to json: inout JSONWriter) {
         guard !isPlain else { return json.write(verbatim: text) }
-        if isNegative { json.write("-") }
+        if value.isNegative { json.write("-") }
         if wholeDigits == 0 { json.write("0") }
         var count: Int = 0
         for index in 0..<text.byteCount
@@ -117,7 +103,7 @@ struct NumberText {
         }
         guard hasExponent else { return }
         json.write("e")
-        json.write(integer: Int64(exponent))
+        json.write(integer: Int64(scale - value.scale))
     }
 
     /// Returns the number as JSON writes it.
@@ -135,9 +121,8 @@ struct NumberText {
         return Double(plain).map { hasExponent || "\($0)" == plain } == true
     }
 
-    /// Returns its value if that is a whole number of 64 bits.
-    func long(_ text: RawSpan) -> Int64? {
-        if scale == 0, !hasExponent, wholeDigits <= 15 { return Int64(estimate) }
-        return (isPlain ? DecimalNumber(text) : DecimalNumber(plain(text)))?.integer
+    /// Whether its value may need more digits than these; that is much cheaper to tell than how many it needs.
+    func mayExceed(_ digits: (whole: Int, scale: Int)) -> Bool {
+        hasExponent || wholeDigits > digits.whole || scale > digits.scale
     }
 }
