@@ -149,6 +149,11 @@ extension ByteBuffer {
         end &+= count
     }
 
+    /// Appends a copy of an array.
+    @inlinable package mutating func append(contentsOf array: [UInt8]) {
+        append(unsafe array.span.bytes)
+    }
+
     /// Appends as many bytes as `fill` says that it wrote into the span it is given.
     ///
     /// The span has exactly `byteCount` bytes; what they hold before is not defined.

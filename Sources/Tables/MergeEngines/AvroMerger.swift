@@ -74,8 +74,7 @@ final class AvroMerger {
         if let before = plan.eventFields.firstIndex(where: { $0.name == "before" }) {
             new.event.remove(before)
         }
-        let frame: [UInt8] = frame
-        out.append(unsafe frame.span.bytes)
+        out.append(contentsOf: frame)
         try plan.encode(new.row, over: old.row, event: new.event, prefersDefaults: true, into: &out)
     }
 
@@ -211,12 +210,7 @@ final class AvroMerger {
         case (.exact(let number), let kind, .decimal(let precision, let scale)?):
             guard let digits = number.unscaled(scale: Int(scale)), number.digitCount <= precision
             else { throw DataError(.overflow) }
-            let bitCount: Int = 129 - (digits < 0 ? ~digits : digits).leadingZeroBitCount
-            let count: Int = kind == .fixed ? plan.schema.types[index].size : (bitCount + 7) / 8
-            if kind != .fixed { out.appendVarint(Int64(count)) }
-            for byte in (0..<count).reversed() {
-                out.append(UInt8(truncatingIfNeeded: digits >> (8 * byte)))
-            }
+            out.append(decimal: digits, size: kind == .fixed ? plan.schema.types[index].size : nil)
         case (.exact(let number), let kind, _) where kind == .int || kind == .long:
             guard let whole = number.integer, kind == .long || Int32(exactly: whole) != nil
             else { throw DataError(.overflow) }

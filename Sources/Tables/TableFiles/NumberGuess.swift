@@ -20,8 +20,11 @@ struct NumberGuess {
                 let own: (whole: Int, scale: Int) = number.value.needed
                 needed = (max(needed.whole, own.whole), max(needed.scale, own.scale))
             }
-            fitsLong = fitsLong && needed.scale == 0 && (needed.whole < 19 || number.value.integer != nil)
-            fitsInt = fitsInt && fitsLong && (needed.whole < 10 || number.value.integer.flatMap(Int32.init(exactly:)) != nil)
+            fitsLong =
+                fitsLong && needed.scale == 0 && (needed.whole < 19 || number.value.integer != nil)
+            fitsInt =
+                fitsInt && fitsLong
+                && (needed.whole < 10 || number.value.integer.flatMap(Int32.init(exactly:)) != nil)
             fitsDouble = fitsDouble && number.fitsDouble(text)
             hasExponent = hasExponent || number.hasExponent
             sum += number.value.double

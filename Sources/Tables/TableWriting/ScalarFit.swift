@@ -21,7 +21,7 @@ struct ScalarFit {
     func value(of given: JSON) throws(DataError) -> JSON {
         switch (column.kind, given) {
         case (.long, .decimal(let digits)):
-            guard let whole = Int64(wholeNumber: digits) else { throw tooNarrow(for: given) }
+            guard let whole = DecimalNumber(digits)?.integer else { throw tooNarrow(for: given) }
             return try value(of: .int(whole))
         case (.long, .int(let whole)) where isInt && Int32(exactly: whole) == nil:
             throw tooNarrow(for: given)

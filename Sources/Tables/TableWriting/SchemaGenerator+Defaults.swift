@@ -42,10 +42,7 @@ extension SchemaGenerator {
         }
         let zeros: String = String(repeating: "0", count: Int(max(new.scale - old.scale, 0)))
         guard let number = Int128("\(unscaled)\(zeros)") else { return nil }
-        let count: Int = (Int128.bitWidth - (number < 0 ? ~number : number).leadingZeroBitCount) / 8
-        let scalars: [Unicode.Scalar] = (0...count).reversed().map {
-            Unicode.Scalar(UInt8(truncatingIfNeeded: number >> (8 * $0)))
-        }
-        return .string(String(String.UnicodeScalarView(scalars)))
+        return .string(
+            String(String.UnicodeScalarView(number.bigEndianBytes().map { Unicode.Scalar($0) })))
     }
 }

@@ -103,11 +103,11 @@ final class ValueEncoder {
         throws -> Bool
     {
         guard let current else {
-            return try wholeValue(of: row.members).map { out.append(unsafe $0.span.bytes) } != nil
+            return try wholeValue(of: row.members).map { out.append(contentsOf: $0) } != nil
         }
         let policy: WritePlan.Policy = WritePlan.Policy(prefersDefaults: prefersDefaults)
         let start: Int = out.count
-        Self.append(frame, to: &out)
+        out.append(contentsOf: frame)
         if let plan = current.plan {
             try current.append(row, over: nothing, policy, by: plan, to: &out)
         } else if !current.append(json: row, to: &out) {
@@ -211,15 +211,10 @@ final class ValueEncoder {
         return bytes
     }
 
-    /// The optimizer refuses a span of a class's variable.
-    private static func append(_ frame: [UInt8], to out: inout ByteBuffer) {
-        out.append(unsafe frame.span.bytes)
-    }
-
     private func append(fields: JSON, _ policy: WritePlan.Policy, to out: inout ByteBuffer)
         throws(DataError)
     {
-        Self.append(frame, to: &out)
+        out.append(contentsOf: frame)
         let start: Int = out.count
         try current?.append(tree: isStruct ? fields : fields["value"] ?? .null, policy, to: &out)
         try jsonDecoder?.check(out.bytes.extracting(droppingFirst: start).array)

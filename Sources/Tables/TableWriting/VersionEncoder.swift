@@ -142,7 +142,7 @@ final class VersionEncoder {
             try compiled.encode(
                 forms?.withoutNulls(value) ?? value, message: compiled.type == .protobuf ? [0] : [],
                 into: &payload)
-            out.append(unsafe payload.span.bytes)
+            out.append(contentsOf: payload)
         }
     }
 

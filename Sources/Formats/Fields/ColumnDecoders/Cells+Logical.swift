@@ -118,15 +118,3 @@ extension Column.Kind {
         }
     }
 }
-
-extension Int128 {
-    /// Reads bytes, the highest first; nil if there are none or too many.
-    @inline(__always) package init?(twosComplement bytes: RawSpan) {
-        guard bytes.byteCount > 0 else { return nil }
-        self = bytes[at: 0] < 0x80 ? 0 : -1
-        for offset in 0..<bytes.byteCount {
-            guard (self &<< 8) &>> 8 == self else { return nil }
-            self = self &<< 8 | Int128(bytes[at: offset])
-        }
-    }
-}

@@ -160,9 +160,7 @@ package final class KeyConverter {
         guard !number.isCut, number.needed.whole + scale <= 38 else {
             throw DataError("give a decimal of more than 38 digits as the key is printed")
         }
-        guard let whole = number.unscaled(scale: scale) else { return nil }
-        let last = (128 - max(whole, ~whole).leadingZeroBitCount) / 8
-        return (0...last).reversed().map { UInt8(truncatingIfNeeded: whole >> (8 * $0)) }
+        return number.unscaled(scale: scale)?.bigEndianBytes()
     }
 
     private static func decimal(_ digits: [UInt8], scale: Int) -> JSON {

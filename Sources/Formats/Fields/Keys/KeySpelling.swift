@@ -90,7 +90,7 @@ package struct KeySpelling: Equatable, Sendable {
     }
 
     fileprivate func number(_ text: String, isWhole: Bool) -> JSON? {
-        guard !isWhole else { return Int64(wholeNumber: text).map(JSON.int) }
+        guard !isWhole else { return DecimalNumber(text)?.integer.map(JSON.int) }
         guard let number = Double(text), number.isFinite else { return nil }
         return (hasPoint ? nil : Int64(exactly: number).map(JSON.int)) ?? .decimal("\(number + 0)")
     }
@@ -134,13 +134,5 @@ extension Column {
     /// Whether it has a time or a double at any depth, to which writers give different texts.
     package var hasSpellings: Bool {
         [.date, .timestamptz, .double].contains(kind) || parts.contains(where: \.hasSpellings)
-    }
-}
-
-extension Int64 {
-    /// Reads any number of JSON, such as `1.0` or `1e3`; nil if it has a fraction, or needs more than 64 bits.
-    package init?(wholeNumber text: String) {
-        guard let number = DecimalNumber(text)?.integer else { return nil }
-        self = number
     }
 }

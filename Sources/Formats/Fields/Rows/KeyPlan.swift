@@ -37,7 +37,7 @@ package struct KeyPlan {
         for (position, (column, step)) in steps.enumerated() {
             guard cells[column] >= 0 else { return false }
             let value: RawSpan = row[cells[column]]
-            append(literals[position], &out)
+            out.append(contentsOf: literals[position])
             // Producers of JSON differ in the characters that they escape.
             let isPlain: Bool =
                 !isJSON
@@ -46,11 +46,7 @@ package struct KeyPlan {
                 return false
             }
         }
-        append(literals[steps.count], &out)
+        out.append(contentsOf: literals[steps.count])
         return true
-    }
-
-    private func append(_ literal: [UInt8], _ out: inout ByteBuffer) {
-        out.append(unsafe literal.span.bytes)
     }
 }

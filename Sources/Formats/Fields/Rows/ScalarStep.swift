@@ -141,11 +141,7 @@ package struct ScalarStep {
             guard let digits = number.unscaled(scale: scale), digits.magnitude < limit else {
                 return false
             }
-            let last: Int = (128 - max(digits, ~digits).leadingZeroBitCount) / 8
-            out.appendVarint(Int64(last + 1))
-            for byte in 0...last {
-                out.append(UInt8(truncatingIfNeeded: digits &>> (8 * (last - byte))))
-            }
+            out.append(decimal: digits)
         case .double, .float:
             var isLossy: Bool = false
             guard let double = try? number.double(isLossy: &isLossy), !isLossy else { return false }
@@ -160,5 +156,16 @@ package struct ScalarStep {
         default: return false
         }
         return true
+    }
+}
+
+extension ByteBuffer {
+    /// Appends the digits of a decimal as Avro's `bytes`, or as a `fixed` of this size.
+    package mutating func append(decimal digits: Int128, size: Int? = nil) {
+        let count: Int = size ?? digits.minByteCount
+        if size == nil { appendVarint(Int64(count)) }
+        for byte in (0..<count).reversed() {
+            append(UInt8(truncatingIfNeeded: digits >> (8 * byte)))
+        }
     }
 }

@@ -157,7 +157,7 @@ package final class WritePlan {
         throws(DataError)
     {
         guard depth < SchemaLimits.depth else { throw .tooDeep }
-        if let null = schema.null(of: index) { return out.append(unsafe null.span.bytes) }
+        if let null = schema.null(of: index) { return out.append(contentsOf: null) }
         let type: AvroType = schema.types[index]
         let count: Int = [.record: 0, .float: 4, .double: 8, .fixed: type.size][type.kind] ?? 1
         guard out.count + count <= SchemaLimits.decodedSize else {
@@ -181,9 +181,8 @@ extension WritePlan {
         package let prefersDefaults: Bool
 
         package init(ignoresUnknownNulls: Bool = true, prefersDefaults: Bool = false) {
-            (self.ignoresUnknownNulls, self.prefersDefaults) = (
-                ignoresUnknownNulls, prefersDefaults
-            )
+            self.ignoresUnknownNulls = ignoresUnknownNulls
+            self.prefersDefaults = prefersDefaults
         }
     }
 
@@ -238,7 +237,7 @@ extension WritePlan {
         default:
             let isNested: Bool = value.members != nil || value.items != nil
             let payload: [UInt8] = try encoder.payload(of: value, as: isNested ? type : index)
-            return out.append(unsafe payload.span.bytes)
+            return out.append(contentsOf: payload)
         }
         if let branch { out.appendVarint(Int64(branch)) }
         if !entries.isEmpty { out.appendVarint(Int64(entries.count)) }

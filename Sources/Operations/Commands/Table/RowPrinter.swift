@@ -47,7 +47,7 @@ struct RowPrinter: ~Copyable {
                 try begin(JSON.object(members)["columns"]?.items?.compactMap(\.string) ?? [])
                 addRows(from: &scanner)
             } else {
-                members.append((name, Self.value(from: &scanner)))
+                members.append((name, scanner.tree(.exact)))
             }
             hasMore = scanner.hasMore(before: "}")
         }
@@ -91,7 +91,7 @@ struct RowPrinter: ~Copyable {
         repeat {
             rowCount += 1
             guard style != .aligned else {
-                waiting.append(Self.value(from: &scanner).items ?? [])
+                waiting.append(scanner.tree(.exact).items ?? [])
                 continue
             }
             if style == .json { lines.write("{") }
@@ -113,7 +113,7 @@ struct RowPrinter: ~Copyable {
         let first: Unicode.Scalar = scanner.peek()
         // Stored JSON may have white space and control characters.
         guard first != "{", first != "[", !isJSON || first == "n" else {
-            let text: String = Self.value(from: &scanner).text
+            let text: String = scanner.tree(.exact).text
             guard style != .json else { return lines.write(verbatim: text) }
             return text.withBytes { CSV.write(cell: $0, to: &lines) }
         }
@@ -135,11 +135,6 @@ struct RowPrinter: ~Copyable {
         let isGuarded: Bool = style == .csv && CSV.isLikeFormula(text) && text.string != "-Infinity"
         if isGuarded { guardedCount += 1 }
         CSV.write(cell: text, isGuarded: isGuarded, to: &lines)
-    }
-
-    private static func value(from scanner: inout JSONScanner) -> JSON {
-        let range: Range<Int> = scanner.value()
-        return (try? JSON.read(scanner.bytes.extracting(range).array, numbers: .exact)) ?? .null
     }
 
     private mutating func printWaiting() throws {

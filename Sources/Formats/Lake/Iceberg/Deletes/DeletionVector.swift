@@ -1,6 +1,7 @@
 import Avro
 import Bytes
 import CZlib
+import Encoding
 import KafkaProtocol
 
 /// The positions of a data file's deleted rows, a bit for each row.

@@ -1,3 +1,4 @@
+import Encoding
 package import Parquet
 
 /// Iceberg's binary form of a single value (Appendix D of its specification).
@@ -25,19 +26,10 @@ extension Bound {
 
     func singleValue(as type: ColumnType) -> [UInt8] {
         guard type.isDecimal, case .integer(let number) = self else { return bytes(as: type) }
-        return number.bigEndianBytes(count: number.minByteCount)
+        return number.bigEndianBytes()
     }
 }
 
 extension ColumnType {
     var isDecimal: Bool { if case .decimal = self { true } else { false } }
-}
-
-extension Int128 {
-    /// How many bytes hold it with its sign.
-    var minByteCount: Int { (128 - (self < 0 ? ~self : self).leadingZeroBitCount) / 8 + 1 }
-
-    func bigEndianBytes(count: Int) -> [UInt8] {
-        (0..<count).reversed().map { UInt8(truncatingIfNeeded: self >> (8 * $0)) }
-    }
 }
