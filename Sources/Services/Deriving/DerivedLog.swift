@@ -24,6 +24,8 @@ final class DerivedLog {
     private(set) var recentBytes: Int = 0
     /// The high watermark when this round began.
     private var committedEnd: Offset
+    /// The end of the last append that came without its rows.
+    private var unknownEnd: Offset = .zero
     /// The purges of the parent under which a child has copied so far.
     var purge: PurgeMark = .none
     /// Nil unless it is the first child of its parent in a topic's first rescaling.
@@ -64,6 +66,9 @@ final class DerivedLog {
         return true
     }
 
+    /// Whether each key's latest row is a recent one or committed.
+    var knowsOldRows: Bool { unknownEnd <= committedEnd }
+
     /// Returns nil if the index must be asked; only it knows whether compaction has removed a committed tombstone.
     func recentRow(of key: KeyHash) -> MergedRow? {
         recentRows[key].flatMap { $0.value != nil || $0.offset >= committedEnd ? $0 : nil }
@@ -88,20 +93,22 @@ final class DerivedLog {
         return row
     }
 
-    /// Appends batches that have ended, with the rows that they contain.
+    /// Appends batches that have ended, with the rows that they contain; without those, any recent row may be outdated.
     func append(
-        _ batches: consuming DerivedBatches, _ rows: [KeyHash: MergedRow] = [:], now: Timestamp
+        _ batches: consuming DerivedBatches, _ rows: [KeyHash: MergedRow]? = [:], now: Timestamp
     )
         throws(ReplicaError) -> Bool
     {
         var batches: DerivedBatches = batches
         precondition(batches.start == end, "the batches do not continue the log")
-        assert(rows.values.allSatisfy { $0.offset >= end }, "a row is older than its batches")
+        assert(rows?.values.contains { $0.offset < end } != true, "a row is older than its batches")
         guard batches.next > end, try batches.append(to: replica, in: epoch, now: now) else {
             return false
         }
         end = batches.next
         lastByteCount = batches.byteCount
+        if rows == nil { (recentRows, recentBytes, unknownEnd) = ([:], 0, end) }
+        let rows: [KeyHash: MergedRow] = rows ?? [:]
         appends.append(
             (end, rows.values.reduce(batches.byteCount) { $0 + $1.byteCount }))
         for (key, row) in rows {

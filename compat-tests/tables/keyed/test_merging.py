@@ -133,6 +133,19 @@ def test_an_idle_table_gives_up_its_recent_rows_and_goes_on_from_the_index(api):
     assert send(api, "idle", ("k", {"n": 2, "price": "10.25"}))[-1] == {"n": 3, "price": "10.25"}
 
 
+def test_a_busy_table_goes_on_from_the_rows_that_another_engine_has_written(api):
+    def send_under(engine, *changes):
+        api.patch("/topics/busy/configs", {"configs": {"strom.merge": engine}})
+        write(api, "busy__in", [{"key": key, "value": value, "headers": {"strom.erase": ""}} for key, value in changes])
+        caught_up(api, "busy")
+
+    create(api, "busy", 1, "strom.merge=partial")
+    send_under("partial", ("replaced", '{"n":1}'), ("erased", '{"name":"Ada"}'))
+    send_under("last", ("replaced", '{"n":100}'), ("erased", None))
+    send_under("aggregate:sum(n)", ("replaced", '{"n":1}'), ("erased", '{"n":1}'))
+    assert [value for _, _, _, value, _ in stored(api, "busy")[-2:]] == [b'{"n":101}', b'{"n":1}']
+
+
 def test_a_plain_consumer_reads_json_that_two_producers_have_merged(api):
     create(api, "wide", 1, "strom.merge=partial")
     assert send(api, "wide", ("k", {"name": "Ada"}), ("k", {"city": "Oslo", "name": None}), ("k", {"name": "ignored", "city": None}, "city"),

@@ -15,8 +15,8 @@ import Telemetry
 
 /// The result of merging one page of changes.
 struct MergedPage {
-    /// The last row of each key that has changed.
-    var rows: [KeyHash: MergedRow] = [:]
+    /// The last row of each key that has changed; nil if the engine keeps no rows.
+    var rows: [KeyHash: MergedRow]? = [:]
     var changeCount: Int = 0
     var skipped: SkippedChanges?
     /// The change before which the page has ended, because the table has `strom.merge.errors=stop`.
@@ -97,7 +97,9 @@ final class ChangeMerger {
         rule?.rule.expireSchemas()
         guard !pages.isEmpty, rule?.rule.needsOldRows == true else { return OldRows() }
         let now: Instant = runner.now
-        let ready: [SourcePage] = pages.filter { resting[$0.partition] ?? now <= now }
+        let ready: [SourcePage] = pages.filter {
+            resting[$0.partition] ?? now <= now && $0.log.knowsOldRows
+        }
         var keys: [[UInt8]] = []
         var seen: Set<KeyHash> = []
         for page in ready {
@@ -179,6 +181,7 @@ final class ChangeMerger {
         precondition(
             batches.next == page.log.end && merged.changeCount == 0, "a page is merged twice")
         let needsOldRows: Bool = rule.needsOldRows
+        if !needsOldRows { merged.rows = nil }
         var lacksSchema: Bool = false
         let next: Offset = try page.read { record, header, offset in
             guard batches.byteCount < Self.maxPageBytes else { return false }
@@ -187,7 +190,7 @@ final class ChangeMerger {
             if needsOldRows {
                 guard let bytes = record.key else { return true }
                 let hash: KeyHash = KeyHash(inProcessOf: bytes)
-                guard let row = merged.rows[hash] ?? page.log.recentRow(of: hash) ?? old.rows[hash]
+                guard let row = merged.rows?[hash] ?? page.log.recentRow(of: hash) ?? old.rows[hash]
                 else { return false }
                 (key, before) = (hash, row)
             }
@@ -197,7 +200,7 @@ final class ChangeMerger {
                 var row: MergedRow? = batches.add(
                     try rule.apply(record, to: before), of: record, at: offset, timestamp: time)
                 row?.offset = offset
-                if let key, let row { merged.rows[key] = row }
+                if let key, let row { merged.rows?[key] = row }
             } catch let error as DataError {
                 let change: SkippedChanges = SkippedChanges(
                     at: offset.rawValue, reason: error.withoutContent)
