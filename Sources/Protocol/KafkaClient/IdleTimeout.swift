@@ -14,6 +14,7 @@ struct IdleTimeout {
 
     /// The milliseconds left until the timeout, if the broker has been silent since `begin`.
     func remainingMs(since begin: Instant) -> Int64 {
+        guard wait()?.isMisdirected() != true else { return 0 }
         let elapsedMs = Instant.now().milliseconds(since: begin)
         return min(
             Int64(timeoutMs) - elapsedMs, max(wait()?.remainingMs ?? .max, minMs - elapsedMs))

@@ -34,4 +34,24 @@ extension KafkaClient {
             return response.nodeId
         }
     }
+
+    /// Collects the lists of the brokers that may coordinate with an internal topic.
+    ///
+    /// A broker that has left all its in-sync sets of that topic coordinates nothing, and is not asked: it may be lost.
+    func lists<Entry>(
+        ofCoordinatorsIn topic: String, _ list: (Int32) throws(ClientError) -> [Entry]
+    ) throws(ClientError) -> [Entry] {
+        try retrying { () throws(ClientError) in
+            let known: MetadataResponse = try metadata(of: [topic])
+            let partitions: [MetadataResponse.Topics.Partitions] = known.topics.flatMap(
+                \.partitions)
+            let absent: Set<Int32> = Set(partitions.flatMap(\.replicaNodes))
+                .subtracting(partitions.flatMap(\.isrNodes))
+            var entries: [Entry] = []
+            for broker in known.brokers where !absent.contains(broker.nodeId) {
+                entries += try list(broker.nodeId)
+            }
+            return entries
+        }
+    }
 }

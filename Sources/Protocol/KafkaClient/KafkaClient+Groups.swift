@@ -17,11 +17,7 @@ package struct GroupListing: Equatable, Sendable {
 extension KafkaClient {
     /// The groups of all brokers, sorted by name.
     package func groups() throws(ClientError) -> [GroupListing] {
-        var groups: [GroupListing] = []
-        for broker in try metadata(of: []).brokers {
-            groups += try self.groups(at: broker.nodeId)
-        }
-        return groups.sorted { $0.id < $1.id }
+        try lists(ofCoordinatorsIn: "__consumer_offsets", groups(at:)).sorted { $0.id < $1.id }
     }
 
     /// The groups that one broker coordinates.

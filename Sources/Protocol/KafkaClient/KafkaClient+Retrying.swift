@@ -50,6 +50,21 @@ extension KafkaClient {
         }
     }
 
+    /// Runs one attempt of ``retrying(atMostMs:_:)``, which stops waiting for silent brokers when `obstacle` returns an error.
+    ///
+    /// The brokers may still carry the requests out, so they must change nothing.
+    package func attempt<Result>(
+        until obstacle: @escaping () -> ClientError?, _ body: () throws(ClientError) -> Result
+    ) throws(ClientError) -> Result {
+        operation?.wait.isMisdirected = { obstacle() != nil }
+        defer { operation?.wait.isMisdirected = { false } }
+        do throws(ClientError) {
+            return try body()
+        } catch {
+            throw obstacle() ?? error
+        }
+    }
+
     /// Runs requests with a time limit of `limitMs`, and without retries.
     func once(forMs limitMs: Int64, _ body: () throws -> Void) rethrows {
         operation = Operation(wait: wait(atMostMs: limitMs))

@@ -52,11 +52,15 @@ extension KafkaClient {
             producerIdFilters: filter.producerIDs.map(\.rawValue),
             durationFilter: filter.longerThanMs ?? -1, transactionalIdPattern: filter.pattern)
         let needed: Int16 = filter.pattern != nil ? 2 : filter.longerThanMs != nil ? 1 : 0
-        var found: [TransactionListing] = []
-        let known = brokers == nil ? try metadata(of: []).brokers.map(\.nodeId) : []
-        for broker in brokers ?? known {
-            found += try list(request, version: needed, at: broker)
+        func listed(at broker: Int32) throws(ClientError) -> [TransactionListing] {
+            try list(request, version: needed, at: broker)
         }
+        let found: [TransactionListing] =
+            if let brokers {
+                try Array(brokers.map(listed).joined())
+            } else {
+                try lists(ofCoordinatorsIn: "__transaction_state", listed)
+            }
         return found.sorted { $0.id < $1.id }
     }
 

@@ -9,6 +9,8 @@ package final class Wait {
     private let tell: (String) -> Void
     /// Whether nobody needs the result any more, which ends the wait early.
     var isAbandoned: () -> Bool = { false }
+    /// Whether the current attempt waits for the wrong broker; the operation goes on with the next attempt.
+    var isMisdirected: () -> Bool = { false }
 
     /// How long an operation waits before its first report to the user.
     static let timeoutMs: Int64 = 2000

@@ -11,9 +11,10 @@ extension KafkaClient {
     /// The new leader of a diskless partition must first rebuild its index, so the call also retries for that, until its timeout.
     /// With `isPartial`, partitions without a leader are left out, unless no partition has one. With a `partitioner`,
     /// each leader gets only the keys of its partitions, and the caller must check the `KeyLayout` of the answers.
+    /// A caller that knows each partition's `currentLeader` spares the wait for a silent broker that has been replaced.
     package func askLeaders(
         _ pattern: LookUpKeysRequest, isPartial: Bool = false, partitioner: KeyPartitioner? = nil,
-        own: OwnIndex? = nil
+        own: OwnIndex? = nil, currentLeader: @escaping (Int32) -> Int32? = { _ in nil }
     ) throws(ClientError) -> [LookUpKeysResponse] {
         var isRepeated = false
         var unfinished: [LookUpKeysResponse]?
@@ -24,7 +25,9 @@ extension KafkaClient {
                 let shares: [LeaderShare] = try LeaderShare.all(
                     of: pattern, in: topic(pattern.topic, fresh: isRepeated).partitions,
                     isPartial: isPartial && isRepeated, partitioner)
-                let answers: [LookUpKeysResponse] = try ask(shares, own)
+                let answers: [LookUpKeysResponse] = try attempt(until: {
+                    shares.lazy.compactMap { $0.lostLead(by: currentLeader) }.first
+                }) { () throws(ClientError) in try ask(shares, own) }
                 guard
                     let late = answers.first(where: {
                         $0.code == .offsetNotAvailable && $0.isRebuiltAfterMoves
@@ -99,6 +102,13 @@ private struct LeaderShare {
             share.request.keys = positions.map { pattern.keys[$0] }
             share.positions = (positions + [places.count]).map { Int32($0) }
             return share
+        }
+    }
+
+    /// The error for a partition that has another leader; nil if none is known.
+    func lostLead(by currentLeader: (Int32) -> Int32?) -> ClientError? {
+        request.partitions.first { currentLeader($0) ?? leader != leader }.map {
+            .noLeader(topic: request.topic, partition: $0)
         }
     }
 

@@ -1,7 +1,12 @@
 """A broker that answers nothing loses its partitions long before its session ends."""
 
+import time
+import urllib.request
+
 from conformance.lib.broker import connect
+from lib.api import SERVED, Api
 from lib.cluster import until
+from lib.commands import run, strom
 
 from .leaders import await_words, create, write
 from .partitions import await_state, state
@@ -20,18 +25,28 @@ def coordinated(node):
 
 
 def test_others_take_over_from_a_frozen_broker_until_it_has_answered_for_a_while(three_voters):
-    cluster = three_voters(SETTINGS)
+    cluster = three_voters([*SETTINGS, *SERVED])
     first = controller(cluster.nodes)
     second, lost = cluster.others(first.node)
     led, followed, pair = create([lost, second, first]), create([second, lost, first]), create([lost, first])
     write(lost, led, b"before")
+    strom(second, "topic", "create", "keyed", "--partitions", "3", "--config", "cleanup.policy=compact", "--config", "strom.index=key")
+    strom(second, "produce", "keyed", "-K", ":", text="a:1\n")
+    until(lambda: Api(second).get("/topics/keyed/keys/a"), "the index")
     lost.pause()
+    began = time.monotonic()
+    assert Api(second).get("/topics/keyed/keys/a")["record"]["key"] == "a"
+    assert time.monotonic() - began < 7, "the lookup has waited for the timeout of its request"
     for name in led, followed:
         await_state(second, name, second, [first, second])
     assert write(second, led, b"after") == 1
     assert write(second, followed, b"after") == 0
     assert state(second, pair) == (lost.node, sorted([lost.node, first.node]))
     assert lost.node in brokers(second)
+    cause = f"node {lost.node} is held out, because it has not answered"
+    until(lambda: cause in run(second, "cluster", "status").stdout, "the status names the cause")
+    with urllib.request.urlopen(f"http://{second.admin}/metrics", timeout=30) as page:
+        assert f'strom_broker_held_out{{broker="{lost.node}",reason="silent"}} 1' in page.read().decode()
 
     lost.resume()
     for name in led, followed:
@@ -53,3 +68,5 @@ def test_a_new_controller_moves_the_coordinators_of_its_frozen_predecessor(three
     assert write(second, name, b"after") == 0
     rest = {second.node, third.node}
     until(lambda: all(each["LeaderId"] in rest and set(each["IsrNodes"]) == rest for each in coordinated(second)), "other coordinators")
+    for kind in "group", "txn":
+        strom(second, kind, "list")

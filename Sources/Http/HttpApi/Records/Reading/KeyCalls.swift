@@ -93,7 +93,8 @@ final class KeyCalls {
         guard call.beginWaiting() else { throw ApiError.mustWait }
         let answers = try call.client.askLeaders(
             request, isPartial: isPartial, partitioner: partitioner,
-            own: index == nil || leadsAll ? nil : (broker.nodeID, answerHere))
+            own: index == nil || leadsAll ? nil : (broker.nodeID, answerHere),
+            currentLeader: { broker.image.topics[request.topic]?.allPartitions.leader(of: $0) })
         for answer in answers where answer.errorCode == ErrorCode.invalidConfig.rawValue {
             throw ApiError(
                 409, "topic \(request.topic): \(answer.errorMessage ?? "")",
