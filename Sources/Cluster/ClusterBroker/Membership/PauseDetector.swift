@@ -19,6 +19,8 @@ package final class PauseDetector: Sendable {
 
     /// A follower of a broker that is held out has been silent to it for longer, and so has the controller.
     fileprivate static let withdrawalMs: Int64 = 700
+    /// What was held up in a cut arrives at its end, and counts for ``withdrawalMs``; the doubt must outlast that.
+    private static let cutEchoMs: Int64 = 1000
 
     private struct State {
         var last: Instant?
@@ -29,6 +31,8 @@ package final class PauseDetector: Sendable {
         /// When the last heartbeat was sent that the controller has answered.
         var confirmedAt: Instant?
         var fetchedAt: [Int32: Instant] = [:]
+        /// When the broker last heard neither this follower nor the controller.
+        var cutOffAt: [Int32: Instant] = [:]
         /// When the last question was sent to which another broker has named this one as unfenced.
         var listedAt: [Int32: Instant] = [:]
         var lacksMetadata = false
@@ -117,24 +121,44 @@ package final class PauseDetector: Sendable {
         }
     }
 
+    /// Notes the followers that are silent while the controller is too.
+    func noteCuts(at now: Instant, hearsController: () -> Bool) {
+        let silent: [Int32] = state.withLock { state in
+            state.fetchedAt.compactMap {
+                now.milliseconds(since: $1) > Self.withdrawalMs ? $0 : nil
+            }
+        }
+        guard !silent.isEmpty, !hearsController() else { return }
+        state.withLock { for follower in silent { $0.cutOffAt[follower] = now } }
+    }
+
     /// Whether a follower may have succeeded this broker within its session, because the broker was silent.
     ///
-    /// After a pause nothing that the broker hears counts, until it has had the time to fetch the metadata.
+    /// After a pause or a cut nothing that the broker hears counts, until it has had the time to fetch the metadata.
     func mayBeWithdrawn(for follower: Int32, at now: Instant, hearsController: () -> Bool) -> Bool {
-        func isRecent(_ time: Instant?) -> Bool {
-            time.map { now.milliseconds(since: $0) <= Self.withdrawalMs } == true
+        func isRecent(_ time: Instant?, within limitMs: Int64 = Self.withdrawalMs) -> Bool {
+            time.map { now.milliseconds(since: $0) <= limitMs } == true
         }
-        let (hasPaused, isFollowed): (Bool, Bool) = state.withLock {
-            (!isRecent($0.last ?? now) || isRecent($0.stirredAt), isRecent($0.fetchedAt[follower]))
+        let (wasAway, isFollowed): (Bool, Bool) = state.withLock { state in
+            let hasPaused: Bool = !isRecent(state.last ?? now) || isRecent(state.stirredAt)
+            let wasCutOff: Bool = isRecent(state.cutOffAt[follower], within: Self.cutEchoMs)
+            return (hasPaused || wasCutOff, isRecent(state.fetchedAt[follower]))
         }
-        return hasPaused || !isFollowed && !hearsController()
+        return wasAway || !isFollowed && !hearsController()
     }
 }
 
 extension PauseDetector {
     /// Checks in every round, so that a broker without requests does not take silence for a pause.
     static func tasks(of broker: BrokerCore) -> [PeriodicTask] {
-        [PeriodicTask { round in _ = broker.pauseDetector.check(at: round.now) }]
+        [
+            PeriodicTask { round in
+                _ = broker.pauseDetector.check(at: round.now)
+                broker.pauseDetector.noteCuts(at: round.now) {
+                    broker.hearsController(at: round.now)
+                }
+            }
+        ]
     }
 }
 
@@ -155,7 +179,7 @@ extension BrokerCore {
         }
     }
 
-    private func hearsController(at now: Instant) -> Bool {
+    fileprivate func hearsController(at now: Instant) -> Bool {
         guard !controller.isActive else { return !mayBeDeposed }
         return quorum.leaderID.flatMap(silence.lastFetch).map {
             now.milliseconds(since: $0) <= PauseDetector.withdrawalMs

@@ -51,6 +51,16 @@ import Testing
         #expect(!mayBeWithdrawn(at: 2701, hearsController: true))
     }
 
+    @Test(arguments: [false, true])
+    func `a fetch that was held up in a cut proves nothing`(heardController: Bool) {
+        let pauseDetector = PauseDetector(limitMs: 9000)
+        pauseDetector.note(fetchBy: 2, at: instant(0))
+        pauseDetector.noteCuts(at: instant(3000)) { heardController }
+        pauseDetector.note(fetchBy: 2, at: instant(3050))
+        #expect(pauseDetector.mayBeWithdrawn(for: 2, at: instant(3750)) { true } != heardController)
+        #expect(!pauseDetector.mayBeWithdrawn(for: 2, at: instant(4001)) { true })
+    }
+
     @Test func `a broker that stood still or lacks metadata has not lost its controller`() {
         let pauseDetector = PauseDetector(limitMs: 9000)
         pauseDetector.confirm(heartbeatSentAt: instant(0))
