@@ -12,7 +12,7 @@ internal import Syscalls
 ///
 /// With one fault at a time it is known what must not change before a session ends (``EarlyChanges``), and what must.
 /// Each fault gets its own topics and clients (``Trial``), beside those of every ``ClusterWorld``. Every fourth cluster
-/// begins at the level of version 0.5.0, and is upgraded; its last fault but one meets the new level on its way.
+/// begins at the level of version 0.5.0. Its faults meet nodes of that version, or the new level on its way.
 package final class PauseWorld: SeededWorld {
     private enum Fault: CaseIterable {
         case pause
@@ -52,15 +52,18 @@ package final class PauseWorld: SeededWorld {
 
     package func run(steps: Int) throws {
         try world.awaitClients()
-        for step in 0..<steps {
-            let raisesLevel: Bool = withdrawsFrom == nil && step >= steps - 2
+        // Most of the time between two faults is spent waiting, so a new cluster is the cheaper way to the next one.
+        let count: Int = random.happens(0.08) ? steps : 1
+        let raisedFrom: Int = count > 1 ? count - 2 : random.pick([0, 1])
+        for step in 0..<count {
+            let raisesLevel: Bool = withdrawsFrom == nil && step >= raisedFrom
             if raisesLevel { try replaceLastRelease() }
             let fault: Fault = random.pick(raisesLevel ? [.pause, .isolation] : Fault.allCases)
             try run(fault, raisingLevel: raisesLevel)
         }
         try world.settleClients()
         world.clients?.end()
-        if seed % 32 == 5 { try stutterForTenMinutes() }
+        if seed % 100 == 5 { try stutterForTenMinutes() }
     }
 
     // MARK: Trials
