@@ -72,7 +72,8 @@ class Links:
         door, port = self.doors[number]
 
         async def connect(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
-            source = self.owner(writer.get_extra_info("peername")[1], door)
+            # The search can take a second on a busy machine, and must not hold up the other links.
+            source = await asyncio.to_thread(self.owner, writer.get_extra_info("peername")[1], door)
             try:
                 there, back = await asyncio.open_connection("127.0.0.1", port)
             except OSError:

@@ -59,8 +59,8 @@ class Trial:
             time.sleep(max(0, begun + (len(self.sent) - first) / self.rate - time.monotonic()))
 
     def has_caught_up(self) -> bool:
-        """Whether no client is more than half a second's records behind."""
-        return all(len(client.places) > len(self.sent) - self.rate / 2 for client in self.clients)
+        """Whether no client is more than half a second's records behind, beside the two that kcat may not have told of."""
+        return all(len(client.places) > len(self.sent) - 2 - self.rate / 2 for client in self.clients)
 
     def log(self, topic: str, address: str) -> dict[Place, int]:
         """The number of the record at each place."""

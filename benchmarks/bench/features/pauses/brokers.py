@@ -28,7 +28,7 @@ class KafkaNode(Node):
         subprocess.run([f"{self.program}/bin/kafka-storage.sh", "format", "-c", settings, "-t", KAFKA_CLUSTER], check=True, capture_output=True)
         with open(f"{self.home}/log", "ab") as log:
             self.process: subprocess.Popen[bytes] = subprocess.Popen(
-                [f"{self.program}/bin/kafka-server-start.sh", settings], stdout=log, stderr=log, start_new_session=True)
+                [f"{self.program}/bin/kafka-server-start.sh", settings], stdout=log, stderr=log, start_new_session=self.has_own_session)
         self.pid: int = self.process.pid
         return self
 
@@ -62,7 +62,7 @@ class Brokers(Cluster):
             if links:
                 links.add(number, node, door, peer)
         #: The listeners without TLS, by the brokers' ids.
-        self.plain: dict[int, str] = {number: f"127.0.0.1:{port}" for number, port in zip(IDS, doors)}
+        self.plain: dict[int, str] = {number: f"127.0.0.1:{port}" for number, port in zip(IDS, peers)}
 
     @property
     def controller(self) -> int:
