@@ -53,7 +53,7 @@ package enum Metrics {
     static let nudges: Metric = Metric(
         "strom_client_nudges_total", .counter, by: "kind",
         help:
-            "Responses that were to lead a client away from a silent broker: `hint`, `refusal` or `rebootstrap`."
+            "Responses that were to lead a client away from a silent broker: `hint` or `refusal`."
     )
     static let memory = Metric(
         "strom_memory_bytes", .gauge, by: "account",

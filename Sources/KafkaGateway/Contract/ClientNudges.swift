@@ -21,8 +21,6 @@ final class ClientNudges {
         case hint
         /// NOT_LEADER_OR_FOLLOWER for a healthy partition. It would reorder records without sequence numbers.
         case refusal
-        /// A refusal, and REBOOTSTRAP_REQUIRED in the next Metadata, which closes all connections (KIP-1102).
-        case rebootstrap
     }
 
     /// How Metadata has a lost broker.
@@ -51,7 +49,6 @@ final class ClientNudges {
         ),
         Row(
             library: .librdkafka, since: [], produce: .refusal, fetch: .refusal, listing: .portZero),
-        Row(library: .java, since: [4], produce: .rebootstrap, fetch: .refusal, listing: .omitted),
         Row(library: .java, since: [], produce: nil, fetch: .refusal, listing: .omitted),
         Row(library: .kafkaPython, since: [3], produce: nil, fetch: .refusal, listing: .omitted),
     ]
@@ -149,7 +146,7 @@ final class ClientNudges {
     /// The client's row; nil if it is to be left alone, as are those that know virtual brokers.
     private func row(for context: RequestContext) -> Row? {
         let connection: ConnectionInfo = context.connection
-        guard !losses.isEmpty, context.loop.configuration.requests.nudging != .off,
+        guard !losses.isEmpty, context.loop.configuration.requests.nudgesClients,
             context.loop.isServing,
             connection.route?.asksForVirtualBrokers != true, let library = connection.library
         else { return nil }
@@ -181,7 +178,6 @@ extension ClientNudges {
         let nudge: Nudge? = context.header.apiKey == .produce ? row?.produce : row?.fetch
         let loop: LoopContext = context.loop
         guard let nudge,
-            nudge != .rebootstrap || loop.configuration.requests.nudging == .rebootstrap,
             losses.contains(where: { isLost($0.key, $0.value, in: loop.image, loop) })
         else {
             context.connection.nudgedRound = round
@@ -203,7 +199,6 @@ extension ClientNudges {
         let brokers: [BrokerImage] = lost(toClientOf: topics, in: loop)
         guard !brokers.isEmpty else { return [] }
         context.connection.nudgedRound = round
-        context.connection.mustRebootstrap = nudge == .rebootstrap
         givenInRound += 1
         counts[nudge, default: 0] += 1
         return brokers
@@ -213,7 +208,7 @@ extension ClientNudges {
 // MARK: - Metadata
 
 extension ClientNudges {
-    /// Takes the lost brokers out of an answer, and completes a ``Nudge/rebootstrap``.
+    /// Takes the lost brokers out of an answer.
     ///
     /// Port 0 is only for requests that name their topics, because admin clients call every broker that is listed.
     func amend(
@@ -230,10 +225,6 @@ extension ClientNudges {
         if row.listing == .portZero, request.topics?.isEmpty == false {
             response.brokers += lost.compactMap(context.closedAddress).map { .init($0) }
         }
-        if context.connection.mustRebootstrap {
-            response.errorCode = ErrorCode.rebootstrapRequired.rawValue
-        }
-        context.connection.mustRebootstrap = false
     }
 }
 

@@ -72,8 +72,6 @@ package final class ConnectionInfo {
     var refusedProducer: ProducerIdentity?
     /// The round of ``ClientNudges`` in which it has begun, or has last had its turn.
     var nudgedRound: Int = 0
-    /// Whether its next Metadata response is to send the client back to its bootstrap servers.
-    var mustRebootstrap: Bool = false
     /// How many earlier requests were waiting when the present one began.
     package var waitCount: Int = 0
     /// The fetch session of the follower that replicates over this connection.

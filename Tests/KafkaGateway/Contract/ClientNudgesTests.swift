@@ -19,11 +19,11 @@ import Testing
 
     init() throws {
         world = try FailoverWorld()
-        try begin(.safe)
+        try begin(isOn: true)
     }
 
-    private func begin(_ nudging: RequestConfiguration.Nudging) throws {
-        world = try FailoverWorld { $0.requests.nudging = nudging }
+    private func begin(isOn: Bool) throws {
+        world = try FailoverWorld { $0.requests.nudgesClients = isOn }
         api.context.nudges = ClientNudges { [unowned self] in unanswering }
     }
 
@@ -119,7 +119,7 @@ import Testing
         #expect(try hint(older) == [2: 0])
         #expect(try hint(older) == [:])
         #expect(try api.end("here") == 4)
-        #expect(api.context.nudgeCounts == ["hint": 1, "refusal": 0, "rebootstrap": 0])
+        #expect(api.context.nudgeCounts == ["hint": 1, "refusal": 0])
     }
 
     @Test func `a Produce that has waited for the silent broker gets the hint`() throws {
@@ -198,9 +198,9 @@ import Testing
     @Test func `nobody is nudged for a broker whose process has ended, or with the setting off`()
         throws
     {
-        for nudging in [.safe, .off] as [RequestConfiguration.Nudging] {
-            try begin(nudging)
-            unanswering = nudging == .off ? [2] : []
+        for isOn in [true, false] {
+            try begin(isOn: isOn)
+            unanswering = isOn ? [] : [2]
             let client = try connect()
             try world.fence()
             #expect(try hint(client) == [:])
@@ -242,17 +242,10 @@ import Testing
         #expect(try hint(crowd[100]) == [2: 0])
     }
 
-    @Test(arguments: [false, true])
-    func `Java's producer is sent to its bootstrap servers only if that is asked for`(isAsked: Bool)
-        throws
-    {
-        try begin(isAsked ? .rebootstrap : .safe)
+    @Test func `Java's producer gets nothing`() throws {
         let client = try connect("apache-kafka-java", "4.2.1")
         try world.fence()
-        #expect(try produce(client, sequence: 0) == (isAsked ? .notLeaderOrFollower : .none))
-        #expect(
-            try metadata(client).errorCode == (isAsked ? ErrorCode.rebootstrapRequired.rawValue : 0)
-        )
-        #expect(try metadata(client).errorCode == 0)
+        #expect(try produce(client, sequence: 0) == .none)
+        #expect(try hint(client) == [:])
     }
 }

@@ -119,9 +119,9 @@ extension BrokerSettings {
             "Smallest producer ID that the cluster assigns. strom mirror finish sets it above the IDs in copied records."
         ),
         Setting(
-            "strom.client.nudge", .string, "safe", in: .oneOf(["off", "safe", "rebootstrap"]),
+            "strom.client.nudge", .string, "on", in: .oneOf(["on", "off"]),
             update: .clusterWide,
-            "Whether the broker leads clients away from another broker that has fallen silent. With rebootstrap it also sends Java's producers back to their bootstrap servers, which can stall their other partitions."
+            "Whether the broker leads clients away from another broker that has fallen silent."
         ),
         Setting(
             "strom.log.level", .string, "info",

@@ -1,10 +1,5 @@
 /// What one request may ask for, and how long it may take.
 package struct RequestConfiguration: Sendable, Equatable {
-    /// How far the broker goes to lead clients away from a silent one.
-    package enum Nudging: String, Sendable {
-        case off, safe, rebootstrap
-    }
-
     package var maxBytes: Int
     /// `message.max.bytes`, which topics may override.
     package var maxMessageBytes: Int
@@ -16,7 +11,8 @@ package struct RequestConfiguration: Sendable, Equatable {
     /// How long a Fetch and a ListOffsets wait for the object store.
     package var tierFetchMs: Int64
     package var tierListOffsetsMs: Int64
-    package var nudging: Nudging
+    /// Whether clients are led away from a silent broker.
+    package var nudgesClients: Bool
 
     init(_ values: SettingValues) {
         maxBytes = values.number("socket.request.max.bytes")
@@ -27,6 +23,6 @@ package struct RequestConfiguration: Sendable, Equatable {
         maxPartitions = values.number("max.request.partition.size.limit")
         tierFetchMs = values.number("remote.fetch.max.wait.ms")
         tierListOffsetsMs = values.number("remote.list.offsets.request.timeout.ms")
-        nudging = values.text("strom.client.nudge").flatMap(Nudging.init) ?? .safe
+        nudgesClients = values.text("strom.client.nudge") != "off"
     }
 }
