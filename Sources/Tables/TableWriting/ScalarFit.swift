@@ -61,13 +61,14 @@ struct ScalarFit {
             if let read = readCell(text, column) { return read }
             let bytes: [UInt8] = Array(text.utf8)
             // The readers of JSON would cut it short.
-            guard unsafe TimeText.instant(bytes.span.bytes) == nil || column.kind == .timestamp
-            else {
-                throw DataError(
-                    "\(text) has \(column.kind == .date ? "a time of day" : "a fraction of a microsecond"), which the column cannot hold"
-                )
-            }
-            return nil
+            guard let nanos = unsafe TimeText.instant(bytes.span.bytes), column.kind != .timestamp
+            else { return nil }
+            let (unit, excess): (Int, String) =
+                column.kind == .date
+                ? (86_400_000_000_000, "a time of day") : (1000, "a fraction of a microsecond")
+            let flaw: String =
+                nanos.isMultiple(of: Int128(unit)) ? "a year in UTC outside 1 to 9999" : excess
+            throw DataError("\(text) has \(flaw), which the column cannot hold")
         case .localNanos, .timestampNanos: return readCell(text, column)
         default: return nil
         }

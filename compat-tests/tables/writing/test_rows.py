@@ -53,6 +53,13 @@ def test_what_no_reader_could_return_is_refused(api):
     assert [each.value() for each in current(api.broker, "strict")] == [ORDER]
 
 
+def test_a_time_that_its_column_cannot_hold_is_refused_with_the_cause(api):
+    api.put("/topics/ends/table", {"columns": [{"name": "day", "type": "date"}, {"name": "at", "type": "timestamptz"}]}, 201)
+    for name, text, cause in [("day", "2026-01-02 03:04", "a time of day"), ("day", "0000-04-11", "outside 1 to 9999"),
+                              ("at", "2026-01-02T03:04:05.1234567Z", "a fraction"), ("at", "9999-12-31 23:59:59-05:00", "outside 1 to 9999")]:
+        assert cause in api.post("/topics/ends/rows", {"rows": [{"insert": {name: text}}]}, 422)["message"]
+
+
 def test_an_update_by_key_needs_the_index_that_its_error_suggests(api):
     orders(api, "by_key")
     row = {"update": {"__key_decoded": "a", "status": "paid"}}
