@@ -81,9 +81,9 @@ def request(api, path, body=None, headers=None, method=None, **query):
             yield answer
 
 
-def register(api, subject, schema, kind="AVRO"):
+def register(api, subject, schema, kind="AVRO", references=()):
     """Returns the schema's id, and the bytes that name it."""
-    body = {"schema": schema if isinstance(schema, str) else json.dumps(schema), "schemaType": kind}
+    body = {"schema": schema if isinstance(schema, str) else json.dumps(schema), "schemaType": kind, "references": list(references)}
     with request(api, f"/subjects/{subject}/versions", json.dumps(body)) as answer:
         number = json.load(answer)["id"]
     return number, number.to_bytes(5, "big")

@@ -19,7 +19,7 @@ from lib.tables import adopt_schema, change, current, open_transaction
 
 from tables.keyed.test_key_forms import HOUR, with_spellings
 from tables.writing.formats import FORMATS
-from tables.writing.generated import AvroTypes, JsonTypes
+from tables.writing.generated import AllAvroTypes, AllJsonTypes
 from tables.writing.model import Command, Owner, Refused, Rows, Table, Writer
 from tables.writing.test_alterations import register_with_city
 from tables.writing.test_definitions import newest
@@ -108,14 +108,18 @@ def as_json(value, column):
     return base64_of(value) if isinstance(value, bytes) else value.isoformat() if isinstance(value, date) else str(value) if isinstance(value, Decimal) else value
 
 
-@pytest.mark.parametrize("language", [AvroTypes, JsonTypes])
+@pytest.mark.parametrize("language", [AllAvroTypes, AllJsonTypes])
 @pytest.mark.parametrize("number", range(3))
 def test_the_connectors_and_the_broker_encode_generated_rows_alike(engine, seed, language, number):
     types = language(random.Random(f"{seed} {number}"))
     source, by_java, by_broker = (f"{language.__name__}_{number}_{use}" for use in ("source", "java", "broker"))
+    references = []
+    for name, schema in types.referenced.items():
+        register(engine.api, f"{source}_{name}", schema, types.KIND, references)
+        references.append({"name": name, "subject": f"{source}_{name}", "version": 1})
     for name in source, by_java, by_broker:
         create(engine.api, name)
-        _, frame = register(engine.api, f"{name}-value", types.schema, types.KIND)
+        _, frame = register(engine.api, f"{name}-value", types.schema, types.KIND, references)
     write(engine.api, source, [frame + types.payload(id) for id in range(40)])
     columns = {each["name"]: each for each in engine.api.get(f"/topics/{source}/table")["columns"] if each["part"] == "value"}
     wanted = read(engine.api, source, *columns)

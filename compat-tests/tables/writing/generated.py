@@ -4,6 +4,7 @@ import io
 import json
 import uuid
 from datetime import datetime, timezone
+from decimal import Decimal
 
 import fastavro
 from lib.rows import EVERY_TYPE, logical
@@ -82,6 +83,74 @@ class AvroTypes(Types):
         return out.getvalue()
 
 
+class AllAvroTypes(AvroTypes):
+    """Each schema has every logical type, uses named types again, has each name in three namespaces, and refers to other subjects."""
+
+    MORE = AvroTypes.MORE + [
+        *((logical("long", name), [-1000, 1709287200001]) for name in ("local-timestamp-millis", "timestamp-nanos", "local-timestamp-nanos")),
+        (logical("fixed", "uuid", size=16) | {"name": "Id"}, [bytes(range(240, 256))]),
+        (logical("fixed", "duration", size=12) | {"name": "Span"}, [bytes(12), b"\x0d\0\0\0\x02\0\0\0\xff\xff\xff\xff"]),
+        (logical("bytes", "decimal", precision=50, scale=3), [Decimal("-0.001"), Decimal("9" * 47 + ".500")]),
+        (logical("fixed", "decimal", size=20, precision=40) | {"name": "Long"}, [Decimal(-7), Decimal(10**39)]),
+        (logical("bytes", "big-decimal"), [b"\x02\xfb\x04", b"\x04\x04\xd2\x00"]), (logical("long", "unknown"), [3]),
+        ({"type": "record", "name": "Empty", "fields": []}, [{}]),
+    ]
+
+    def __init__(self, dice):
+        self.dice, self.count, self.named = dice, 0, []
+        status = self.enum(0)
+        money = self.struct_of({"status": (status[0]["name"], status[1]), "own": self.enum(0)})
+        #: The schemas of other subjects by their names; each refers to those before it.
+        self.referenced = {kind["name"]: kind for kind, _ in (status, money)}
+        every = [(money[0]["name"], money[1]), self.namesakes(0), *(self.leaf(*each) for each in [*list(EVERY_TYPE.values())[:15], *self.MORE])]
+        every += [self.any(2) for _ in range(8)] + [(kind["name"], draw) for kind, draw in self.named]
+        self.fields = {f"c{n}": self.maybe_null(each) for n, each in enumerate(every)}
+        self.fields |= {"nothing": self.of("null", [None]), "alone": self.of(["string"], ["a"]),
+                        "failure": self.of(self.record({"code": ("int", None)}) | {"type": "error"}, [{"code": 7}])}
+        self.schema = self.root()
+        known = {}
+        for kind in [*self.referenced.values(), self.schema]:
+            self.parsed = fastavro.parse_schema(kind, known)
+
+    def name(self):
+        self.count += 1
+        return f"{['shop', 'shop.order', 'bank'][self.count % 3]}.T{(self.count - 1) // 3}"
+
+    def define(self, kind, draw):
+        self.named.append((kind, draw))
+        return kind, draw
+
+    def leaf(self, kind, values):
+        return self.define(*self.of(kind | {"name": self.name()}, values)) if "name" in kind else self.of(kind, values)
+
+    def enum(self, _):
+        symbols = self.dice.sample(["NEW", "PENDING", "DONE", "LOST"], 3)
+        return self.leaf({"type": "enum", "name": "", "symbols": symbols, "default": symbols[0]}, symbols)
+
+    def again(self, _):
+        kind, draw = self.dice.choice(self.named)
+        return kind["name"], draw
+
+    def plain(self, depth):
+        return self.dice.choice([super().plain, self.enum, self.again])(depth)
+
+    def struct_of(self, members):
+        return self.define(self.record(members), lambda: {name: draw() for name, (_, draw) in members.items()})
+
+    def struct(self, depth):
+        return self.struct_of(self.members(depth))
+
+    def namesakes(self, depth):
+        """A union whose branches differ only in their namespaces."""
+        self.count += -self.count % 3
+        branches = [self.enum(depth), self.enum(depth), self.struct(depth)]
+        return [kind for kind, _ in branches], lambda: self.dice.choice([(kind["name"], draw()) for kind, draw in branches])
+
+    def payload(self, id):
+        fastavro.schemaless_writer(out := io.BytesIO(), self.parsed, self.row(id))
+        return out.getvalue()
+
+
 class JsonTypes(Types):
     KIND = "JSON"
     PLAIN = [
@@ -120,3 +189,18 @@ class JsonTypes(Types):
 
     def payload(self, id):
         return json.dumps(self.row(id), separators=(",", ":")).encode()
+
+
+class AllJsonTypes(JsonTypes):
+    """Each schema also refers to other subjects, whose objects require members that can be null."""
+
+    def __init__(self, dice):
+        super().__init__(dice)
+        note, text = {"type": ["null", "string"]}, lambda: dice.choice([None, "a"])
+        inner = {"type": "object", "properties": {"note": {"$ref": "#/definitions/a~1b"}}, "required": ["note"], "definitions": {"a/b": note}}
+        outer = {"type": "object", "properties": {"inner": {"$ref": "inner.json"}, "note": {"anyOf": [{"$ref": "inner.json#/definitions/a~1b"}]}},
+                 "required": ["inner", "note"]}
+        #: The schemas of other subjects by their names; each refers to those before it.
+        self.referenced = {"inner.json": inner, "outer.json": outer}
+        self.fields["outer"] = self.maybe_null(({"$ref": "outer.json"}, lambda: {"inner": {"note": text()}, "note": text()}))
+        self.schema = self.root()

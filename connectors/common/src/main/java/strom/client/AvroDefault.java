@@ -13,14 +13,14 @@ final class AvroDefault {
     private AvroDefault() {}
 
     /** Appends a value of a type; `names` knows the schema's named types. */
-    static void write(Json value, Json given, AvroEncoder names, ByteArrayOutputStream out) {
+    static void write(Json value, Json given, AvroNames names, ByteArrayOutputStream out) {
         Json type = names.resolve(given);
         if (type.value instanceof List) {
             // Since Avro 1.12, a default can have the type of any branch.
             List<Json> branches = type.items();
             int branch =
                     IntStream.range(0, branches.size())
-                            .filter(at -> fits(value, names.resolve(branches.get(at))))
+                            .filter(at -> fits(value, branches.get(at), names))
                             .findFirst()
                             .orElse(0);
             AvroEncoder.number(branch, out);
@@ -80,13 +80,18 @@ final class AvroDefault {
         }
     }
 
-    private static boolean fits(Json value, Json type) {
+    private static boolean fits(Json value, Json given, AvroNames names) {
+        Json type = names.resolve(given);
+        if (type.value instanceof List) {
+            return type.items().stream().anyMatch(branch -> fits(value, branch, names));
+        }
         switch (AvroEncoder.typeOf(type)) {
             case "null":
                 return value.value == null;
             case "boolean":
                 return value.value instanceof Boolean;
             case "int":
+                return value.toString().matches("-?\\d+") && value.number() == (int) value.number();
             case "long":
                 return value.toString().matches("-?\\d+");
             case "float":
@@ -94,11 +99,30 @@ final class AvroDefault {
                 return value.value instanceof Number;
             case "enum":
                 return type.get("symbols").texts().contains(value.value);
+            case "fixed":
+                return value.value instanceof String
+                        && value.text().length() == type.get("size").number();
             case "array":
-                return value.value instanceof List;
+                return value.value instanceof List
+                        && value.items().stream()
+                                .allMatch(item -> fits(item, type.get("items"), names));
             case "map":
+                return value.value instanceof Map
+                        && value.textMembers().keySet().stream()
+                                .allMatch(key -> fits(value.get(key), type.get("values"), names));
             case "record":
-                return value.value instanceof Map;
+                return value.value instanceof Map
+                        && type.get("fields").items().stream()
+                                .allMatch(
+                                        field -> {
+                                            String name = field.get("name").text();
+                                            return value.has(name)
+                                                    ? fits(
+                                                            value.get(name),
+                                                            field.get("type"),
+                                                            names)
+                                                    : field.has("default");
+                                        });
             default:
                 return value.value instanceof String;
         }

@@ -9,11 +9,12 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /**
  * Compiles an Avro schema into a function that writes the values of a column in Avro's binary form.
@@ -22,8 +23,7 @@ final class AvroEncoder {
     /** Appends a value. */
     interface Writer extends BiConsumer<Object, ByteArrayOutputStream> {}
 
-    /** The named types by their simple names. */
-    private final Map<String, Json> named = new HashMap<>();
+    final AvroNames names;
 
     private final Predicate<Column> takesDefault;
 
@@ -33,7 +33,8 @@ final class AvroEncoder {
     /**
      * The columns for which `takesDefault` holds get their fields' defaults, whatever a row has.
      */
-    AvroEncoder(Predicate<Column> takesDefault) {
+    AvroEncoder(AvroNames names, Predicate<Column> takesDefault) {
+        this.names = names;
         this.takesDefault = takesDefault;
     }
 
@@ -41,23 +42,16 @@ final class AvroEncoder {
         return new StromException("Cannot write the column " + column.name + ": " + reason + ".");
     }
 
-    /** Learns the named types within a schema. */
-    void define(Json schema) {
-        if (schema.has("name")) {
-            named.put(simple(schema.get("name").text()), schema);
-        }
-        schema.items().forEach(this::define);
-        schema.get("fields").items().forEach(field -> define(field.get("type")));
-        Stream.of("items", "values").filter(schema::has).map(schema::get).forEach(this::define);
-    }
-
-    /** The definition of a type that may be given by its name. */
-    Json resolve(Json given) {
-        return named.getOrDefault(simple(given.text()), given);
-    }
-
     static String typeOf(Json schema) {
         return schema.has("type") ? schema.get("type").text() : schema.text();
+    }
+
+    /** The position of null among the branches of a union, or -1. */
+    static int nullBranch(List<Json> branches) {
+        return branches.stream()
+                .map(AvroEncoder::typeOf)
+                .collect(Collectors.toList())
+                .indexOf("null");
     }
 
     Writer writer(Json schema, Column column) {
@@ -65,10 +59,9 @@ final class AvroEncoder {
         List<Json> branches = isUnion ? schema.items() : List.of(schema);
         List<Json> others =
                 branches.stream()
-                        .filter(each -> !each.text().equals("null"))
+                        .filter(each -> !typeOf(each).equals("null"))
                         .collect(Collectors.toList());
-        int nullBranch =
-                branches.stream().map(Json::text).collect(Collectors.toList()).indexOf("null");
+        int nullBranch = nullBranch(branches);
         Writer present =
                 others.size() == 1 ? plain(others.get(0), column) : union(branches, column);
         return (value, out) -> {
@@ -94,9 +87,9 @@ final class AvroEncoder {
         Writer[] writers = new Writer[column.fields.size()];
         Arrays.fill(writers, refusal(column, "the schema has no such branch"));
         for (int index = 0; index < branches.size(); index++) {
-            Json branch = resolve(branches.get(index));
-            String label = simple(branch.has("name") ? branch.get("name").text() : typeOf(branch));
-            int position = Column.find(column.fields, label);
+            Json branch = names.resolve(branches.get(index));
+            String label = branch.has("name") ? branch.get("name").text() : typeOf(branch);
+            int position = source(column.fields, label).map(column.fields::indexOf).orElse(-1);
             if (position >= 0) {
                 int number = index;
                 Writer present = plain(branch, column.fields.get(position));
@@ -118,6 +111,16 @@ final class AvroEncoder {
         };
     }
 
+    /**
+     * A field or a branch whose type has changed has several columns, of which the newest comes
+     * last.
+     */
+    private static Optional<Column> source(List<Column> columns, String name) {
+        return columns.stream()
+                .filter(each -> each.sourceNames.contains(name))
+                .reduce((first, later) -> later);
+    }
+
     /** A type that cannot be written is no obstacle as long as its values are null. */
     private static Writer refusal(Column column, String reason) {
         return (value, out) -> {
@@ -126,10 +129,7 @@ final class AvroEncoder {
     }
 
     private Writer plain(Json given, Column column) {
-        Json schema = resolve(given);
-        if (schema.has("name")) {
-            named.put(simple(schema.get("name").text()), schema);
-        }
+        Json schema = names.resolve(given);
         String type = typeOf(schema);
         switch (type + " " + column.kind.stored()) {
             case "boolean BOOLEAN":
@@ -154,6 +154,13 @@ final class AvroEncoder {
                 return bytes(schema, column);
             case "string TIMESTAMPTZ":
                 return text(bytes(schema, column), column);
+            case "bytes STRING":
+            case "fixed STRING":
+                return spelled(schema, column);
+            case "record STRING":
+                return schema.get("fields").items().isEmpty()
+                        ? empty(column)
+                        : refusal(column, "the connector cannot make a record of its text");
             case "enum STRING":
                 return symbol(schema.get("symbols").texts(), column);
             case "record STRUCT":
@@ -195,12 +202,13 @@ final class AvroEncoder {
     private static Writer bytes(Json schema, Column column) {
         int size = schema.has("size") ? (int) schema.get("size").number() : -1;
         int scale = (int) schema.get("scale").number();
+        boolean hasScale = schema.has("scale") || schema.has("precision");
         long precision =
                 schema.has("precision") ? schema.get("precision").number() : column.precision;
         return (value, out) -> {
             BigDecimal decimal = value instanceof BigDecimal ? (BigDecimal) value : null;
             // The column has the greatest scale that a version of its field has had.
-            if (decimal != null && schema.has("scale") && decimal.scale() != scale) {
+            if (decimal != null && hasScale && decimal.scale() != scale) {
                 if (decimal.stripTrailingZeros().scale() > scale) {
                     throw misfit(column, decimal + " does not fit its field, " + schema);
                 }
@@ -219,6 +227,32 @@ final class AvroEncoder {
                 out.write(bytes[0] >> 7);
             }
             out.writeBytes(bytes);
+        };
+    }
+
+    /** A record without fields is JSON text in a table. */
+    private static Writer empty(Column column) {
+        return (value, out) -> {
+            if (!Map.of().equals(column.json(value))) {
+                throw misfit(column, "its record has no fields, so its value is {}");
+            }
+        };
+    }
+
+    /** A column has text for the logical types that tables lack. */
+    private static Writer spelled(Json schema, Column column) {
+        Writer bytes = bytes(schema, column);
+        Function<String, Object> parser = AvroText.parser(schema.get("logicalType").text());
+        if (parser == null) {
+            return refusal(column, "the connector cannot make bytes of its text");
+        }
+        return (value, out) -> {
+            String text = new String((byte[]) value, UTF_8);
+            try {
+                bytes.accept(parser.apply(text), out);
+            } catch (IllegalArgumentException | ArithmeticException error) {
+                throw misfit(column, text + " does not fit its field, " + schema);
+            }
         };
     }
 
@@ -242,11 +276,8 @@ final class AvroEncoder {
         List<Column> unused = new ArrayList<>(column.fields);
         for (Json field : schema.get("fields").items()) {
             String name = field.get("name").text();
-            // A field whose type has changed has several columns, of which the newest comes last.
             Column source =
-                    unused.stream()
-                            .filter(each -> each.sourceNames.contains(name))
-                            .reduce((first, later) -> later)
+                    source(unused, name)
                             .orElseThrow(
                                     () ->
                                             misfit(
@@ -261,7 +292,7 @@ final class AvroEncoder {
             if (fallback.value != null && takesDefault.test(source)) {
                 defaults.put(source, fallback);
                 ByteArrayOutputStream constant = new ByteArrayOutputStream();
-                AvroDefault.write(fallback, field.get("type"), this, constant);
+                AvroDefault.write(fallback, field.get("type"), names, constant);
                 byte[] bytes = constant.toByteArray();
                 writers.add((value, out) -> out.writeBytes(bytes));
             } else {

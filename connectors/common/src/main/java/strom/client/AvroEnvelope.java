@@ -28,8 +28,6 @@ final class AvroEnvelope {
                             + ", whose newest schema is no change event of Debezium.");
         }
         AvroEnvelope envelope = new AvroEnvelope(encoder);
-        // The row's type is defined in `before`, which is not compiled.
-        encoder.define(schema);
         List<AvroEncoder.Writer> fields =
                 schema.get("fields").items().stream()
                         .map(field -> envelope.writer(field, row))
@@ -55,12 +53,12 @@ final class AvroEnvelope {
 
     private void appendNeutral(Json given, ByteArrayOutputStream out) {
         if (given.value instanceof List) {
-            int branch = Math.max(0, given.texts().indexOf("null"));
+            int branch = Math.max(0, AvroEncoder.nullBranch(given.items()));
             AvroEncoder.number(branch, out);
             appendNeutral(given.items().get(branch), out);
             return;
         }
-        Json schema = encoder.resolve(given);
+        Json schema = encoder.names.resolve(given);
         out.writeBytes(new byte[zeroCount(schema)]);
         schema.get("fields").items().forEach(field -> appendNeutral(field.get("type"), out));
     }

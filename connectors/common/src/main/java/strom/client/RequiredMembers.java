@@ -11,7 +11,10 @@ final class RequiredMembers {
 
     private final Json root;
 
-    RequiredMembers(Json root) {
+    private final JsonReferences references;
+
+    RequiredMembers(Json root, JsonReferences references) {
+        this.references = references;
         this.root = root;
     }
 
@@ -40,7 +43,7 @@ final class RequiredMembers {
                                         : schema.get("additionalProperties")));
         for (String name : schema.get("required").texts()) {
             if (members.putIfAbsent(name, null) == null
-                    && !referent(named.get(name)).toString().contains("\"null\"")) {
+                    && !allowsNull(named.get(name), MAX_STEPS)) {
                 throw new StromException(
                         "Cannot write the column " + name + ": its field cannot be null.");
             }
@@ -48,31 +51,39 @@ final class RequiredMembers {
         return members;
     }
 
+    private boolean allowsNull(Json schema, int steps) {
+        if (steps == 0 || schema.has("$ref")) {
+            Json target = references.target(schema);
+            return steps > 0 && target != null && allowsNull(target, steps - 1);
+        }
+        Json type = schema.get("type");
+        List<Json> branches = branches(schema);
+        return (type.value == null || type.text().equals("null") || type.texts().contains("null"))
+                && schema.get("const").value == null
+                && (!schema.has("enum")
+                        || schema.get("enum").items().stream().anyMatch(each -> each.value == null))
+                && (branches.isEmpty()
+                        || branches.stream().anyMatch(each -> allowsNull(each, steps - 1)))
+                && schema.get("allOf").items().stream()
+                        .allMatch(each -> allowsNull(each, steps - 1));
+    }
+
+    private static List<Json> branches(Json schema) {
+        return schema.get(schema.has("anyOf") ? "anyOf" : "oneOf").items();
+    }
+
     /** Follows references, and unions of null and one other branch. */
     private Json withoutNull(Json given) {
         Json schema = given;
         for (int step = 0; step < MAX_STEPS; step++) {
-            schema = referent(schema);
-            List<Json> branches =
-                    new ArrayList<>(schema.get(schema.has("anyOf") ? "anyOf" : "oneOf").items());
-            branches.removeIf(branch -> branch.get("type").text().equals("null"));
-            if (branches.size() != 1) {
+            Json target = references.target(schema);
+            List<Json> next = new ArrayList<>(target == null ? branches(schema) : List.of(target));
+            next.removeIf(branch -> branch.get("type").text().equals("null"));
+            if (next.size() != 1) {
                 break;
             }
-            schema = branches.get(0);
+            schema = next.get(0);
         }
         return schema;
-    }
-
-    private Json referent(Json schema) {
-        String reference = schema.get("$ref").text();
-        if (!reference.startsWith("#")) {
-            return schema;
-        }
-        Json found = root;
-        for (String name : reference.substring(1).split("/")) {
-            found = name.isEmpty() ? found : found.get(name);
-        }
-        return found;
     }
 }

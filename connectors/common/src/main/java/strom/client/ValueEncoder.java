@@ -7,6 +7,7 @@ import java.io.Serializable;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +28,9 @@ final class ValueEncoder implements Serializable {
 
     /** The registry's entry as parsed JSON; null for bytes and text. */
     private final Serializable version;
+
+    /** The texts of the schemas that a JSON Schema refers to; Avro's come inline. */
+    private final HashMap<String, String> referenced;
 
     private final boolean hasEnvelope;
 
@@ -61,7 +65,13 @@ final class ValueEncoder implements Serializable {
                 decoded.isEmpty() && !hasEnvelope
                         || mode.matches("string|json|variant") && decoded.size() == 1;
         version = isPlain ? null : (Serializable) version(table, mode).value;
+        Json entry = new Json(version);
+        referenced = isJson(entry) ? JsonReferences.fetch(table.api(), entry) : new HashMap<>();
         compile();
+    }
+
+    private static boolean isJson(Json version) {
+        return version.get("schemaType").text().equals("JSON");
     }
 
     private static Json version(TopicTable table, String mode) {
@@ -102,28 +112,24 @@ final class ValueEncoder implements Serializable {
 
     /** The defaults, other than null, of the columns that its rows lack. */
     Map<Column, Json> defaults() {
-        AvroEncoder encoder = avroEncoder();
-        compile(encoder);
-        return encoder.defaults;
+        Map<Column, Json> defaults = new HashMap<>();
+        compile(defaults);
+        return defaults;
     }
 
-    private AvroEncoder avroEncoder() {
+    private boolean takesDefault(Column column) {
         // A field of a struct can equal a column.
-        return new AvroEncoder(
-                column ->
-                        usesDefaults
-                                && IntStream.range(0, positions.length)
-                                        .anyMatch(
-                                                at ->
-                                                        positions[at] < 0
-                                                                && columns.get(at) == column));
+        return usesDefaults
+                && IntStream.range(0, positions.length)
+                        .anyMatch(at -> positions[at] < 0 && columns.get(at) == column);
     }
 
     Function<Object[], byte[]> compile() {
-        return compile(avroEncoder());
+        return compile(new HashMap<>());
     }
 
-    private Function<Object[], byte[]> compile(AvroEncoder encoder) {
+    /** It notes the defaults that the function gives to columns. */
+    private Function<Object[], byte[]> compile(Map<Column, Json> defaults) {
         if (version == null) {
             return this::withoutSchema;
         }
@@ -142,11 +148,7 @@ final class ValueEncoder implements Serializable {
                                 columns.toArray(Column[]::new))
                         : columns.get(0);
         AvroEncoder.Writer writer =
-                entry.get("schemaType").text().equals("JSON")
-                        ? jsonWriter(root, schema)
-                        : hasEnvelope
-                                ? AvroEnvelope.compile(schema, root, encoder)
-                                : encoder.writer(schema, root);
+                isJson(entry) ? jsonWriter(root, schema) : avroWriter(root, schema, defaults);
         byte[] frame = ByteBuffer.allocate(5).putInt(1, (int) entry.get("id").number()).array();
         return row -> {
             ByteArrayOutputStream out = new ByteArrayOutputStream(128);
@@ -189,14 +191,26 @@ final class ValueEncoder implements Serializable {
         return own;
     }
 
-    private static AvroEncoder.Writer jsonWriter(Column root, Json schema) {
-        if (schema.toString().contains("\"connect.")) {
+    private AvroEncoder.Writer avroWriter(Column root, Json schema, Map<Column, Json> defaults) {
+        AvroNames names = new AvroNames(schema);
+        AvroEncoder encoder = new AvroEncoder(names, this::takesDefault);
+        AvroEncoder.Writer writer =
+                hasEnvelope
+                        ? AvroEnvelope.compile(names.root, root, encoder)
+                        : encoder.writer(names.root, root);
+        defaults.putAll(encoder.defaults);
+        return writer;
+    }
+
+    private AvroEncoder.Writer jsonWriter(Column root, Json schema) {
+        if ((schema + "" + referenced.values()).contains("\"connect.")) {
             throw new StromException(
                     "Cannot write "
                             + root.name
                             + ", whose JSON Schema has types of Kafka Connect.");
         }
-        RequiredMembers required = new RequiredMembers(schema);
+        RequiredMembers required =
+                new RequiredMembers(schema, new JsonReferences(schema, referenced));
         return (value, out) -> {
             requireFinite(value);
             out.writeBytes(new Json(required.addTo(root.json(value))).toString().getBytes(UTF_8));
