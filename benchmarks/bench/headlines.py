@@ -71,7 +71,7 @@ def of(result: Result) -> list[Headline]:
         ("throughput in batches of 16 KiB", "{:,.0f} MB/s", produced("one-16k", "megabytes_per_second")),
         ("time until such a batch is acknowledged, p99", "{:,.1f} ms", produced("one-16k", "latency_us.p99", 1000)),
         ("CPU for each GiB produced, in batches of 256 KiB", "{:.2f} s", cpu),
-        *((title, "{:,.2f} s", feature(feature_goals.WAIT_LED.format("librdkafka, producer", "longest"), key))
+        *((title, "{:,.1f} s", feature(feature_goals.WAIT_LED.format("librdkafka, producer", "longest"), key))
           for key, title in PAUSES.items() if key in result["cases"]),
     ]
     return [Headline(title, form, {broker: value(broker) for broker in compared(result)}) for title, form, value in lines]
