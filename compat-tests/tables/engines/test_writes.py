@@ -118,7 +118,8 @@ def test_the_connectors_and_the_broker_encode_generated_rows_alike(engine, seed,
         register(engine.api, f"{source}_{name}", schema, types.KIND, references)
         references.append({"name": name, "subject": f"{source}_{name}", "version": 1})
     for name in source, by_java, by_broker:
-        create(engine.api, name)
+        # Readers take a missing member for null, so only validation finds that the schema requires it.
+        create(engine.api, name, 1, "confluent.value.schema.validation=true", "strom.payload.validation=true")
         _, frame = register(engine.api, f"{name}-value", types.schema, types.KIND, references)
     write(engine.api, source, [frame + types.payload(id) for id in range(40)])
     columns = {each["name"]: each for each in engine.api.get(f"/topics/{source}/table")["columns"] if each["part"] == "value"}
