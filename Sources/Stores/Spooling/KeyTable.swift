@@ -11,6 +11,7 @@
 
     @usableFromInline init() {}
 
+    /// Yields each key with its facts.
     @inlinable package func makeIterator() -> Zip2Sequence<[KeyHash], [Facts]>.Iterator {
         zip(keys, values).makeIterator()
     }
