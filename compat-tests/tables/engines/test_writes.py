@@ -131,6 +131,12 @@ def test_the_connectors_and_the_broker_encode_generated_rows_alike(engine, seed,
         assert all(each["valueEncoding"] == "schema" for each in engine.api.get(f"/topics/{name}/records")["records"]), "a record violates its schema"
 
 
+def test_a_statement_tells_why_the_broker_has_refused_its_record(engine):
+    create(engine.api, "bounded", 1, "confluent.value.schema.validation=true", "strom.payload.validation=true")
+    register(engine.api, "bounded-value", {"type": "object", "properties": {"n": {"type": "integer", "maximum": 5}}, "additionalProperties": False}, "JSON")
+    assert "does not fit its schema: field n" in failure(engine.batch, "INSERT INTO bounded (n) VALUES (6)")
+
+
 def test_an_update_leaves_the_bytes_of_other_members_alone(engine):
     orders(engine.api, "exact")
     engine.batch("UPDATE exact SET status = 'paid'")

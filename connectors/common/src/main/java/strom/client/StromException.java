@@ -38,4 +38,19 @@ public final class StromException extends RuntimeException {
     public int status() {
         return status;
     }
+
+    /**
+     * Spark's driver cannot load the classes of the embedded Kafka client, and would not show the
+     * message of a task's error that has one among its causes. So the causes travel as text.
+     */
+    private Object writeReplace() {
+        StromException copy = new StromException(status, getMessage());
+        copy.setStackTrace(getStackTrace());
+        Throwable last = copy;
+        for (Throwable cause = getCause(); cause != null; cause = cause.getCause()) {
+            last = last.initCause(new Exception(cause.toString())).getCause();
+            last.setStackTrace(cause.getStackTrace());
+        }
+        return copy;
+    }
 }
