@@ -135,6 +135,7 @@ package final class PauseDetector: Sendable {
     /// Whether a follower may have succeeded this broker within its session, because the broker was silent.
     ///
     /// After a pause or a cut nothing that the broker hears counts, until it has had the time to fetch the metadata.
+    /// For a session only the controller counts then, because a successor still fetches this broker's other partitions.
     func mayBeWithdrawn(for follower: Int32, at now: Instant, hearsController: () -> Bool) -> Bool {
         func isRecent(_ time: Instant?, within limitMs: Int64 = Self.withdrawalMs) -> Bool {
             time.map { now.milliseconds(since: $0) <= limitMs } == true
@@ -142,7 +143,10 @@ package final class PauseDetector: Sendable {
         let (wasAway, isFollowed): (Bool, Bool) = state.withLock { state in
             let hasPaused: Bool = !isRecent(state.last ?? now) || isRecent(state.stirredAt)
             let wasCutOff: Bool = isRecent(state.cutOffAt[follower], within: Self.cutEchoMs)
-            return (hasPaused || wasCutOff, isRecent(state.fetchedAt[follower]))
+            let wasSilent: Bool =
+                isRecent(state.stirredAt, within: limitMs)
+                || isRecent(state.cutOffAt[follower], within: limitMs)
+            return (hasPaused || wasCutOff, isRecent(state.fetchedAt[follower]) && !wasSilent)
         }
         return wasAway || !isFollowed && !hearsController()
     }

@@ -59,6 +59,11 @@ import Testing
         pauseDetector.note(fetchBy: 2, at: instant(3050))
         #expect(pauseDetector.mayBeWithdrawn(for: 2, at: instant(3750)) { true } != heardController)
         #expect(!pauseDetector.mayBeWithdrawn(for: 2, at: instant(4001)) { true })
+        pauseDetector.note(fetchBy: 2, at: instant(5000))
+        #expect(
+            pauseDetector.mayBeWithdrawn(for: 2, at: instant(5000)) { false } != heardController)
+        pauseDetector.note(fetchBy: 2, at: instant(12_001))
+        #expect(!pauseDetector.mayBeWithdrawn(for: 2, at: instant(12_001)) { false })
     }
 
     @Test func `a broker that stood still or lacks metadata has not lost its controller`() {
