@@ -66,6 +66,12 @@ extension RaftNode {
             voter.key.matches(local.key) ? now : leader.lastFetch(of: voter.key)
         }
         leader.lastQuorum = max(leader.lastQuorum, Majority.reached(by: fetches))
+        let answers: [Moment] = voters.voters.map { voter in
+            voter.key.matches(local.key)
+                ? now
+                : leader.replicas.first { voter.key.matches($0.key) }?.followedAt ?? leader.start
+        }
+        leader.leaseStart = max(leader.leaseStart, Majority.reached(by: answers))
         role = .leader(leader)
     }
 
@@ -119,7 +125,7 @@ extension LeaderState {
             replica.lastCaughtUp = replica.lastFetch
         }
         replica.end = end
-        replica.lastFetch = now
+        replica.noteFetch(at: now)
         replica.lastLeaderEnd = leaderEnd
         // A voter without a known directory can have two entries. The first one, the newer, counts.
         replicas.insert(replica, at: 0)
@@ -129,9 +135,16 @@ extension LeaderState {
     /// Updates the contact time of a replica that fetches a snapshot.
     mutating func updateContact(with key: ReplicaKey, at now: Moment) {
         if let index = replicas.firstIndex(where: { $0.key == key }) {
-            replicas[index].lastFetch = now
+            replicas[index].noteFetch(at: now)
         } else {
             update(key, end: .zero, leaderEnd: LogOffset(rawValue: 1), at: now)
+        }
+    }
+
+    /// Notes that a fetch which has waited for records is answered, at that time or later.
+    mutating func noteAnswer(to key: ReplicaKey?, at now: Moment) {
+        if let index = replicas.firstIndex(where: { $0.key == key }) {
+            replicas[index].answeredAt = now
         }
     }
 
@@ -139,5 +152,12 @@ extension LeaderState {
     private mutating func removeIdleReplicas(at now: Moment) {
         replicas.removeAll { $0.lastFetch + 300_000 <= now }
         if replicas.count > 1_000 { replicas.removeLast(replicas.count - 1_000) }
+    }
+}
+
+extension ReplicaProgress {
+    fileprivate mutating func noteFetch(at now: Moment) {
+        lastFetch = now
+        followedAt = exchange(&answeredAt, with: now)
     }
 }

@@ -46,6 +46,9 @@ extension RaftNode {
         }
         guard !due.isEmpty else { return }
         leader.waiting.removeAll { due.contains($0) }
+        for waiting in due {
+            leader.noteAnswer(to: waiting.fetch.replica, at: min(now, waiting.deadline))
+        }
         role = .leader(leader)
         for waiting in due {
             let records = RecordRange(

@@ -25,10 +25,10 @@ extension RaftNode {
         }
     }
 
-    /// Whether this node leads, and no other can have been elected: a majority has fetched too lately to give it up.
+    /// Whether this node leads, and no other can have been elected: a majority has taken its answers too lately to give it up.
     package func holdsLease(at moment: Moment) -> Bool {
         guard case .leader(let leader) = role else { return false }
-        return voters.isOnly(local.key) || moment < leader.lastQuorum + settings.leaseMs
+        return voters.isOnly(local.key) || moment < leader.leaseStart + settings.leaseMs
     }
 
     private var roleDeadline: Moment? {

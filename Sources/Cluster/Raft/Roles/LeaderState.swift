@@ -22,6 +22,8 @@ package struct LeaderState: Equatable, Sendable {
     ///
     /// The leader resigns if it is too long ago.
     var lastQuorum: Moment
+    /// The last time at which a majority still followed; see ``ReplicaProgress/followedAt``.
+    var leaseStart: Moment
     /// The offset of the epoch's first record; nil until it is written.
     var epochStart: LogOffset?
     /// Nil until a record of this epoch is committed (§5.4.2).
@@ -41,6 +43,7 @@ package struct LeaderState: Equatable, Sendable {
     init(start: Moment) {
         self.start = start
         lastQuorum = start
+        leaseStart = start
         nextNotice = start
     }
 }
@@ -55,6 +58,12 @@ package struct ReplicaProgress: Equatable, Sendable {
     package internal(set) var lastCaughtUp: Moment?
     /// The end of the leader's log at the last fetch.
     var lastLeaderEnd: LogOffset
+    /// The answer to its last fetch is sent at this time or later.
+    var answeredAt: Moment?
+    /// When the last answer was sent after which it has fetched again.
+    ///
+    /// The arrival of a fetch proves less, because that may have waited in its socket while the leader stood still.
+    var followedAt: Moment?
 }
 
 /// A change of the voters in progress.

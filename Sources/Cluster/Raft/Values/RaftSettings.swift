@@ -37,9 +37,9 @@ package struct RaftSettings: Equatable, Sendable {
     /// It is longer than the followers' timeout, which starts later: when they receive a reply.
     package var checkQuorumMs: Int64 { fetchTimeoutMs * 3 / 2 }
 
-    /// A leader knows that it has no successor for this time after the fetches of a majority.
+    /// A leader knows that it has no successor for this time after the answers that a majority has taken.
     ///
-    /// It is shorter than the followers' timeout, which has started before their fetches arrive. They can become
+    /// It is shorter than the followers' timeout, which starts when those answers arrive. They can become
     /// impatient before the leader knows of it.
     var leaseMs: Int64 { impatientTimeoutMs * 3 / 4 }
 
