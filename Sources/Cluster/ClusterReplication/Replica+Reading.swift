@@ -96,7 +96,8 @@ extension Replica {
                             at: offset)
                     }
                     if request.replicaID >= 0 {
-                        readSnapshot.standing = state.inSync.standing(of: request.replicaID)
+                        readSnapshot.standing = state.inSync.standing(
+                            of: request.replicaID, at: offset)
                     }
                     return readSnapshot
                 }

@@ -214,8 +214,12 @@ package struct InSyncSet: Sendable {
     /// A follower may join only if its last fetch is at most this old, which shows that it still works.
     private static let maxFetchAgeMs: Int64 = 2000
 
-    /// What a broker that fetches is to the set.
-    func standing(of id: Int32) -> FollowerMembership {
+    /// What a broker that fetches from an offset is to the set.
+    func standing(of id: Int32, at offset: Offset) -> FollowerMembership {
+        // A fetch that was held up in a cut has come after newer ones, and an idle partition is not named again.
+        if followers.contains(where: { $0.id == id && $0.end ?? offset < offset }) {
+            return .mustFetch
+        }
         guard !members.contains(id) else { return .member }
         let mustFetch: Bool = followers.contains {
             $0.id == id && !$0.hasFetched && !$0.wasRejected
@@ -266,6 +270,6 @@ package enum FollowerMembership: Sendable {
     case member
     /// It is no member.
     case outside
-    /// It is no member, and cannot become one before its next fetch.
+    /// It cannot become a member, or stay one, without another fetch.
     case mustFetch
 }

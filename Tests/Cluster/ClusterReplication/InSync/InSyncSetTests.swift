@@ -82,15 +82,25 @@ import Testing
         #expect(!canJoin(set))
     }
 
+    @Test func `a member must fetch again after a fetch that came late`() {
+        var set = set(members: [1, 2])
+        let end = Offset(rawValue: 9)
+        note(&set, 2, end: 9, of: 9)
+        note(&set, 2, end: 3, of: 9)
+        #expect(set.standing(of: 2, at: end) == .mustFetch)
+        note(&set, 2, end: 9, of: 9)
+        #expect(set.standing(of: 2, at: end) == .member)
+    }
+
     @Test func `a follower that was taken out joins only with its next fetch`() {
         var set = set(members: [1, 2])
         let end = Offset(rawValue: 9)
         note(&set, 2, end: 9, of: 9)
         set.confirm([1], partitionEpoch: 2)
-        #expect(set.standing(of: 2) == .mustFetch)
+        #expect(set.standing(of: 2, at: end) == .mustFetch)
         #expect(!set.canJoin(2, highWatermark: end, epochStart: .zero))
         note(&set, 2, end: 9, of: 9)
-        #expect(set.standing(of: 2) == .outside)
+        #expect(set.standing(of: 2, at: end) == .outside)
         #expect(set.canJoin(2, highWatermark: end, epochStart: .zero))
     }
 
