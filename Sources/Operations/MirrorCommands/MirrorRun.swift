@@ -3,7 +3,6 @@ internal import ArgumentParser
 import Commands
 import Encoding
 import KafkaClient
-import Scheduling
 import Syscalls
 import UserInput
 
@@ -61,40 +60,26 @@ struct MirrorRun: ParsableCommand {
 
     func run() throws {
         let source = try mirror.source(timeoutMs: Int32(options.timeout.milliseconds))
-        let target = try options.access()
         let signals = try Signals()
-        let overview = MirrorOverview()
-        let follower = MirroredCluster(
-            mirror, from: try source.connected(), to: try options.client(), overview: overview)
-        // Some logins cannot be passed to the brokers; this fails for them before any topic is created.
-        _ = try source.forBrokers()
-        try target.client().requireClusterVersion()
+        let session: MirrorSession = try MirrorSession(mirror, from: source, to: options)
         guard !dryRun.isOn else {
-            return try preview(from: source.connected(), to: target.client())
+            return try preview(from: source.connected(), to: options.client())
         }
-        try follower.update()
-        try mirror.check(gaps: follower.gaps)
-        // Copies that exist are kept up to date in spite of a gap, and the brokers raise an alert for it.
-        try mirror.check(gaps: follower.risks, refused: overview.topics.isEmpty)
-        let thread = ThreadGroup()
-        try thread.start(name: "strom-mirror") { [connections, rate, untilCaughtUp] in
-            MirrorLeaders(
-                of: target.client(), from: source, overview: overview, connections: connections,
-                rate: rate, givesUp: untilCaughtUp
-            ).run()
+        var lastReport: Instant = .now()
+        var signal: Int32?
+        let progress: MirrorProgress? = try session.run(
+            connections: connections, rate: rate, untilCaughtUp: untilCaughtUp
+        ) { pauseMs in
+            signal = try signals.wait(milliseconds: Int32(pauseMs))
+            if signal != nil { Signals.endAtNext() }
+            if Instant.now().milliseconds(since: lastReport) >= Self.reportMs {
+                lastReport = .now()
+                try report(session.progress())
+            }
+            return signal == nil
         }
-        let outcome = Result { try watch(follower, overview, signals) }
-        let progress = overview.progress()
-        overview.stop()
-        thread.join()
-        if let signal = try outcome.get() { Process.end(128 + signal) }
-        if let failure = overview.failure { throw failure }
-        try mirror.check(gaps: follower.gaps)
-        try mirror.check(gaps: follower.risks, refused: true)
-        guard follower.leftOut.isEmpty else {
-            throw Failure("not all topics are copied: \(follower.leftOut.joined(separator: ", "))")
-        }
-        try report(progress)
+        if let signal { Process.end(128 + signal) }
+        if let progress { try report(progress) }
     }
 
     /// Shows which topics would be copied, and what the new cluster lacks so far.
@@ -113,36 +98,6 @@ struct MirrorRun: ParsableCommand {
                 ]))
             : Output.print(outcomes.map { "\($0): \($1)" })
         try mirror.check(gaps: gaps, refused: true)
-    }
-
-    /// Reports the progress until a signal comes, everything is copied, or the copying has failed.
-    private func watch(
-        _ follower: MirroredCluster, _ overview: MirrorOverview, _ signals: borrowing Signals
-    ) throws -> Int32? {
-        var lastReport = Instant.now()
-        var isEnding: Bool = false
-        defer { follower.notifyOfGaps() }
-        while true {
-            follower.notifyOfGaps()
-            if let signal = try signals.wait(milliseconds: 200) {
-                Signals.endAtNext()
-                return signal
-            }
-            if overview.failure != nil { return nil }
-            if untilCaughtUp, !isEnding, overview.isCaughtUp {
-                try follower.update(isLast: true)
-                isEnding = true
-            }
-            if isEnding, try follower.completeGroups() { return nil }
-            guard Instant.now().milliseconds(since: lastReport) >= Self.reportMs else { continue }
-            lastReport = .now()
-            try report(overview.progress())
-            do {
-                if !isEnding { try follower.update() }
-            } catch let error as ClientError {
-                Notice.print("\(error.message); trying again")
-            }
-        }
     }
 
     private func report(_ progress: MirrorProgress) throws {

@@ -1,0 +1,95 @@
+import Administration
+import Commands
+import KafkaClient
+import Scheduling
+import Syscalls
+
+/// One run of a mirror: it has the brokers copy the records, and copies everything else itself.
+struct MirrorSession {
+    private let options: MirrorOptions
+    private let source: ClusterAccess
+    private let target: ClusterAccess
+    private let overview: MirrorOverview = MirrorOverview()
+    private let follower: MirroredCluster
+
+    private static let updateMs: Int64 = 5000
+
+    /// Connects to both clusters, and changes nothing.
+    init(_ options: MirrorOptions, from source: ClusterAccess, to target: ClientOptions) throws {
+        self.options = options
+        self.source = source
+        self.target = try target.access()
+        let client: KafkaClient = try target.client()
+        follower = MirroredCluster(
+            options, from: try source.connected(), to: client, overview: overview)
+        // Some logins cannot be passed to the brokers; this fails for them before any topic is created.
+        _ = try source.forBrokers()
+        try client.requireClusterVersion()
+    }
+
+    /// Completes one checkpoint that begins after the call, as `--until-caught-up` does.
+    func catchUp() throws {
+        _ = try run(connections: 4, rate: nil, untilCaughtUp: true) {
+            Thread.sleep(milliseconds: $0)
+            return true
+        }
+    }
+
+    /// The progress since the last call.
+    func progress() -> MirrorProgress { overview.progress() }
+
+    /// Copies until everything is copied, or `pause` returns false; that is given the milliseconds to wait.
+    ///
+    /// - Returns: the last progress, or nil if `pause` has ended the run.
+    func run(connections: Int, rate: Int?, untilCaughtUp: Bool, pause: (Int) throws -> Bool) throws
+        -> MirrorProgress?
+    {
+        try follower.update()
+        try options.check(gaps: follower.gaps)
+        // Copies that exist are kept up to date in spite of a gap, and the brokers raise an alert for it.
+        try options.check(gaps: follower.risks, refused: overview.topics.isEmpty)
+        let thread = ThreadGroup()
+        try thread.start(name: "strom-mirror") { [source, target, overview] in
+            MirrorLeaders(
+                of: target.client(), from: source, overview: overview, connections: connections,
+                rate: rate, givesUp: untilCaughtUp
+            ).run()
+        }
+        let outcome = Result { try watch(untilCaughtUp: untilCaughtUp, pause) }
+        let progress = overview.progress()
+        overview.stop()
+        thread.join()
+        guard try outcome.get() else { return nil }
+        if let failure = overview.failure { throw failure }
+        try options.check(gaps: follower.gaps)
+        try options.check(gaps: follower.risks, refused: true)
+        guard follower.leftOut.isEmpty else {
+            throw Failure("not all topics are copied: \(follower.leftOut.joined(separator: ", "))")
+        }
+        return progress
+    }
+
+    /// Follows the other cluster until everything is copied or the copying has failed; false if `pause` ends that.
+    private func watch(untilCaughtUp: Bool, _ pause: (Int) throws -> Bool) throws -> Bool {
+        var lastUpdate = Instant.now()
+        var isEnding: Bool = false
+        defer { follower.notifyOfGaps() }
+        while true {
+            follower.notifyOfGaps()
+            guard try pause(200) else { return false }
+            if overview.failure != nil { return true }
+            if untilCaughtUp, !isEnding, overview.isCaughtUp {
+                try follower.update(isLast: true)
+                isEnding = true
+            }
+            if isEnding, try follower.completeGroups() { return true }
+            guard Instant.now().milliseconds(since: lastUpdate) >= Self.updateMs else { continue }
+            lastUpdate = .now()
+            do {
+                if !isEnding { try follower.update() }
+            } catch let error as ClientError {
+                Notice.print("\(error.message); trying again")
+            }
+        }
+    }
+}
