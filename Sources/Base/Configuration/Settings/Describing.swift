@@ -42,7 +42,11 @@ extension ClientMetricsSettings {
 private func describe(
     _ settings: [Setting], overrides: [String: String], source: ConfigSource, broker: BrokerLayers
 ) -> [ResolvedSetting] {
-    let definition: TopicDefinition = TopicDefinition(ImpliedValues.applied(to: overrides))
+    let applied: [String: String] = ImpliedValues.applied(to: overrides)
+    let definition: TopicDefinition = TopicDefinition(applied)
+    let isUpsert: Bool =
+        definition.lake != nil
+        && TopicConfiguration(overrides: applied, broker: broker).tableShape?.isUpsert == true
     return settings.map { setting in
         let name: String = setting.name
         let implied: String = ImpliedValues.prefix + name
@@ -51,6 +55,7 @@ private func describe(
             (isKept ? implied : name, overrides[name], isKept ? .fallback : source),
             (implied, overrides[implied], .fallback),
             (name, definition.impliedDefault(of: name), .fallback),
+            (name, isUpsert && name == TopicSettings.partitioningName ? "none" : nil, .fallback),
         ]
         let given: [Candidate] = own.compactMap { name, text, source in
             text.map { Candidate(.init(name), text: setting.canonical($0), source: source) }

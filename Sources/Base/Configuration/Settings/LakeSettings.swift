@@ -2,6 +2,9 @@ extension TopicSettings {
     /// The setting that makes a topic a table; the names of the others begin with it.
     package static let lakeName = "strom.lake"
 
+    /// The setting that divides the files of a lake table.
+    package static let partitioningName: String = "strom.lake.partition.by"
+
     private static let columnModes = [
         "auto", "bytes", "string", "json", "variant", "schema", "latest",
     ]
@@ -57,9 +60,10 @@ extension TopicSettings {
             "Time in milliseconds after which a file of an upsert table is written again without its deleted and replaced rows."
         ),
         Setting(
-            "strom.lake.partition.by", .string, "day(__timestamp)", in: .partitionTerms,
+            partitioningName, .string, "day(__timestamp)", in: .partitionTerms,
             update: .clusterWide,
-            "Columns by which the lake table's files are divided, so that queries can skip them."),
+            "Columns by which the lake table's files are divided, so that queries can skip them. For an upsert table the default is none."
+        ),
         Setting(
             "strom.lake.commit.interval.ms", .long, "60000", in: .atLeast(100),
             update: .clusterWide,

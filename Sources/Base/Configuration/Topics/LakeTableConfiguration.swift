@@ -22,6 +22,8 @@ package final class LakeTableConfiguration: Sendable, Equatable {
     package let mapping: Int?
     package let deleteLagMs: Int64
     package let partitioning: [PartitionTerm]
+    /// The same for an upsert table, which has no partitions by default, because each update would move its row.
+    package let upsertPartitioning: [PartitionTerm]
     package let commitIntervalMs: Int64
     /// -1 for ever.
     package let retentionMs: Int64
@@ -53,7 +55,8 @@ package final class LakeTableConfiguration: Sendable, Equatable {
         vectors = listItems(text("strom.lake.vectors"))
         mapping = Int(text("strom.lake.mapping"))
         deleteLagMs = Int64(text("strom.lake.delete.lag.ms")) ?? 0
-        partitioning = PartitionTerm.list(text("strom.lake.partition.by")) ?? []
+        partitioning = PartitionTerm.list(text(TopicSettings.partitioningName)) ?? []
+        upsertPartitioning = overrides[TopicSettings.partitioningName] == nil ? [] : partitioning
         commitIntervalMs = Int64(text("strom.lake.commit.interval.ms")) ?? 0
         retentionMs = Int64(text("strom.lake.retention.ms")) ?? -1
         snapshotRetentionMs = Int64(text("strom.lake.snapshot.retention.ms")) ?? 0
@@ -74,6 +77,7 @@ package final class LakeTableConfiguration: Sendable, Equatable {
     package static func == (left: LakeTableConfiguration, right: LakeTableConfiguration) -> Bool {
         left.formats == right.formats && left.value == right.value && left.key == right.key
             && left.partitioning == right.partitioning
+            && left.upsertPartitioning == right.upsertPartitioning
             && left.commitIntervalMs == right.commitIntervalMs
             && left.retentionMs == right.retentionMs
             && left.snapshotRetentionMs == right.snapshotRetentionMs

@@ -14,6 +14,11 @@ extension RowGroup {
     /// Returns the value of a leaf outside lists and maps in the unfinished row; nil for null and for NaN.
     package func openValue(of leaf: Int) -> Bound? {
         precondition(self[leaf].rowCount > rowCount, "the leaf was given nothing")
+        return lastValue(of: leaf)
+    }
+
+    /// Returns the same of the row that has begun last, which may have ended but was not discarded.
+    package func lastValue(of leaf: Int) -> Bound? {
         let start = self[leaf].rowStart.values
         let type = leaves[leaf].type
         let cell = self[leaf].values.bytes.extracting(droppingFirst: start)

@@ -10,6 +10,7 @@ struct LakeTableConfigurationTests {
         ("strom.lake.history", "binlog"), ("strom.lake.delete.lag.ms", "7"),
         ("strom.lake.unwrap", "debezium"), ("strom.lake.mapping", "1"),
         ("strom.lake.maintenance.merge", "false"), ("strom.lake.maintenance.expiry", "false"),
+        ("strom.lake.partition.by", "day(__timestamp)"),
     ])
     func `each setting changes a table, and none but the first makes one`(
         name: String, value: String
