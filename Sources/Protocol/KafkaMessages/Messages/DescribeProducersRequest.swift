@@ -82,10 +82,12 @@ package struct DescribeProducersRequest: RequestMessage {
         package var source: Source = Source()
         package var topics: [Topics] = []
         package var gap: String = ""
+        package var schemasEnd: Int64 = -1
+        package var deletionDelayMs: Int64 = 0
 
         package init() {}
 
-        package init(id: Uuid = .zero, leaseMs: Int32 = 0, bytesPerSecond: Int64 = -1, connections: Int32 = 0, source: Source = Source(), topics: [Topics] = [], gap: String = "") {
+        package init(id: Uuid = .zero, leaseMs: Int32 = 0, bytesPerSecond: Int64 = -1, connections: Int32 = 0, source: Source = Source(), topics: [Topics] = [], gap: String = "", schemasEnd: Int64 = -1, deletionDelayMs: Int64 = 0) {
             self.id = id
             self.leaseMs = leaseMs
             self.bytesPerSecond = bytesPerSecond
@@ -93,6 +95,8 @@ package struct DescribeProducersRequest: RequestMessage {
             self.source = source
             self.topics = topics
             self.gap = gap
+            self.schemasEnd = schemasEnd
+            self.deletionDelayMs = deletionDelayMs
         }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
@@ -106,6 +110,8 @@ package struct DescribeProducersRequest: RequestMessage {
             while let tag = reader.next(&tags) {
                 switch tag {
                 case 10000: gap = reader.string(true)
+                case 10011: schemasEnd = reader.int64()
+                case 10012: deletionDelayMs = reader.int64()
                 default: break
                 }
             }
@@ -124,9 +130,19 @@ package struct DescribeProducersRequest: RequestMessage {
                 writer.string(gap, true)
                 writer.end(&tags)
             }
+            if schemasEnd != -1 {
+                writer.begin(10011, &tags)
+                writer.int64(schemasEnd)
+                writer.end(&tags)
+            }
+            if deletionDelayMs != 0 {
+                writer.begin(10012, &tags)
+                writer.int64(deletionDelayMs)
+                writer.end(&tags)
+            }
         }
 
-        var holdsDefaults: Bool { !(!id.isZero || leaseMs != 0 || bytesPerSecond != -1 || connections != 0 || !source.holdsDefaults || !topics.isEmpty || !gap.isEmpty) }
+        var holdsDefaults: Bool { !(!id.isZero || leaseMs != 0 || bytesPerSecond != -1 || connections != 0 || !source.holdsDefaults || !topics.isEmpty || !gap.isEmpty || schemasEnd != -1 || deletionDelayMs != 0) }
 
         /// What `source` holds.
         package struct Source: Fields {
