@@ -67,6 +67,7 @@ extension Controller {
                     if !validateOnly {
                         for (changed, values) in all { draft.set(values, of: changed) }
                         for case let topic? in opened { draft.open(topic, now: now) }
+                        draft.noteExpiry(of: resource.resource, now: now)
                     }
                     results.append((resource.resource, nil))
                 } catch {

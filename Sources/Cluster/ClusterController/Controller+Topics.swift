@@ -56,6 +56,7 @@ extension Controller {
                 do throws(ClusterError) {
                     guard !isRepeated else { throw .invalidRequest("Duplicate topic name.") }
                     results.append((topic.name, .success(try trial.create(topic))))
+                    trial.noteExpiry(of: .topic(topic.name), now: now)
                 } catch {
                     results.append((topic.name, .failure(error)))
                 }

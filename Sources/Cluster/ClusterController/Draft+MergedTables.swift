@@ -2,6 +2,7 @@ package import ClusterMetadata
 import Configuration
 import KafkaMessages
 import KafkaProtocol
+import Syscalls
 
 /// A merged table is two topics. Its input has the table's settings, except those that make a table.
 extension Draft {
@@ -46,6 +47,14 @@ extension Draft {
             return [(resource, values)]
         }
         return [(resource, values), (.topic(input.name), values.compactMap(Self.shared))]
+    }
+
+    /// Notes the time if a topic has just begun to expire rows, and forgets it if the topic has ceased to.
+    mutating func noteExpiry(of resource: ConfigResource, now: Timestamp) {
+        guard resource.kind == .topic, let topic = image.topics[resource.name],
+            topic.definition.expiresRows == (topic.definition.state.expiryStartMs == nil)
+        else { return }
+        set(.expiryStart(milliseconds: topic.definition.expiresRows ? now.rawValue : nil), of: topic)
     }
 
     /// Notes that an input has just been deleted, and forgets the oldest such note if there are too many.

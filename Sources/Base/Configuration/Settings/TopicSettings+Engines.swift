@@ -14,6 +14,7 @@ extension TopicSettings {
     package static let mergeErrorsName: String = "strom.merge.errors"
     package static let staleReadsName: String = "strom.merge.stale.reads"
     package static let rememberDeletesName: String = "strom.merge.remember.deletes"
+    package static let expiryName: String = "strom.merge.expiry.ms"
 
     /// What follows a table's name in the name of the topic that has `strom.table.replacement`.
     package static let replacementInfix: String = "__new_"
@@ -49,6 +50,10 @@ extension TopicSettings {
         Setting(
             staleReadsName, .boolean, "false", update: .clusterWide, from: 5,
             "If true, reads and lookups of a merged table give the rows that it has, and do not wait until it has merged all acknowledged changes."
+        ),
+        Setting(
+            expiryName, .long, "-1", in: .atLeast(-1), update: .clusterWide, from: 5,
+            "Time in milliseconds after its last change at which a merged table deletes a row, by the brokers' clocks. It is at least 1000, or -1 to keep rows."
         ),
         Setting(
             partitionerName, .string, "auto",

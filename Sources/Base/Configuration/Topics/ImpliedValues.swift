@@ -68,7 +68,8 @@ package enum ImpliedValues {
         lasting.contains(change.name)
             || change.operation == .delete && stored[change.name] == nil
                 && change.name != "cleanup.policy"
-                && !change.name.hasPrefix(TopicSettings.mergeName)
+                && (!change.name.hasPrefix(TopicSettings.mergeName)
+                    || change.name == TopicSettings.expiryName)
     }
 }
 

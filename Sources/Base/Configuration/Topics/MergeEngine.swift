@@ -9,12 +9,22 @@ package enum MergeEngine: Sendable, Equatable {
 
     /// What an aggregate makes of a field's old and new value.
     package enum Function: String, Sendable {
-        case sum, min, max, first
+        case sum, min, max, first, product
+        case all = "bool_and"
+        case any = "bool_or"
+
+        /// The level of `strom.cluster.version` from which all nodes know it.
+        package var clusterLevel: Int16 { [.product, .all, .any].contains(self) ? 5 : 4 }
     }
 
     /// The forms of the setting, for messages.
     package static let forms: String =
-        "last, first, versioned:FIELD, partial, or aggregate: with a list such as sum(visits),max(seen); the functions are sum, min, max and first, of fields that are not nested"
+        "last, first, versioned:FIELD, partial, or aggregate: with a list such as sum(visits),max(seen); the functions are sum, product, min, max, first, bool_and and bool_or, of fields that are not nested"
+
+    /// The function of each field that has one.
+    package var functions: [String: Function] {
+        if case .fields(let functions) = self { functions } else { [:] }
+    }
 
     /// Nil for a text that names no engine.
     package init?(_ text: String) {

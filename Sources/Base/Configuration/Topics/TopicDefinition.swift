@@ -38,6 +38,8 @@ package struct TopicDefinition: Sendable, Equatable {
         fileprivate var stopsAtErrors: Bool?
         package var remembersDeletes: Bool = false
         package var allowsStaleReads: Bool = false
+        /// How long a row stays after its last change; nil if rows do not expire.
+        package var expiryMs: Int64?
     }
 
     package var role: Role = .plain
@@ -86,6 +88,8 @@ package struct TopicDefinition: Sendable, Equatable {
             stopsAtErrors: text(TopicSettings.mergeErrorsName).map { $0 == "stop" },
             remembersDeletes: flag(TopicSettings.rememberDeletesName))
         mergeOptions.allowsStaleReads = flag(TopicSettings.staleReadsName)
+        mergeOptions.expiryMs = text(TopicSettings.expiryName).flatMap { Int64(trimmed($0)) }
+            .flatMap { $0 < 0 ? nil : $0 }
         isDiskless = flag(TopicSettings.disklessName)
         disklessRack = text(TopicSettings.disklessRackName)
         isMirror = flag(TopicSettings.mirrorName)
@@ -126,11 +130,18 @@ package struct TopicDefinition: Sendable, Equatable {
         mergeOptions.stopsAtErrors ?? (level >= 5)
     }
 
-    /// The sorted names of the fields in which a merged table sums up its changes.
-    package var sums: [String] {
-        guard case .merged(.fields(let functions)?) = role else { return [] }
-        return functions.filter { $0.value == .sum }.keys.sorted()
+    /// The aggregate function of each field of a merged table that has one.
+    package var functions: [String: MergeEngine.Function] {
+        if case .merged(let engine?) = role { engine.functions } else { [:] }
     }
+
+    /// The sorted names of the fields with a sum or a product, in which a change that is written twice counts twice.
+    package var sums: [String] {
+        functions.filter { $0.value == .sum || $0.value == .product }.keys.sorted()
+    }
+
+    /// Whether the topic's leaders delete rows that have expired; a mirror gets those deletes from its original.
+    package var expiresRows: Bool { mergeOptions.expiryMs != nil && !isMirror }
 
     /// Nil unless the topic is the input of a merged table.
     package var mergeInput: MergeInput? { if case .input(let input) = role { input } else { nil } }

@@ -11,6 +11,8 @@ package struct TopicState: Sendable, Equatable {
     package private(set) var hadErasures: Bool = false
     /// Nil unless a rescaling of the topic was ever begun.
     package var scaling: TopicScaling?
+    /// When a merged table began to expire rows, in milliseconds since 1970; the rows that it had then count as changed at that time.
+    package private(set) var expiryStartMs: Int64?
 
     /// The names of the overrides.
     package static let closingName: String = "strom.closing"
@@ -19,6 +21,7 @@ package struct TopicState: Sendable, Equatable {
     package static let attemptName: String = "strom.rescaling"
     static let epochName: String = "strom.rescaling.epoch"
     private static let erasedName: String = "strom.erased"
+    private static let expiryStartName: String = "strom.merge.expiry.start"
     /// These are followed by a number.
     static let stepPrefix: String = "strom.rescaled."
     static let resumptionPrefix: String = "strom.merge.resumed."
@@ -30,6 +33,7 @@ package struct TopicState: Sendable, Equatable {
         divergedKeys = DivergedKeys(overrides[Self.divergedKeysName])
         hadErasures = overrides[Self.erasedName] != nil
         scaling = TopicScaling(overrides: overrides)
+        expiryStartMs = overrides[Self.expiryStartName].flatMap { Int64($0) }
     }
 
     /// A new value for one part of the state.
@@ -37,6 +41,7 @@ package struct TopicState: Sendable, Equatable {
         case closing(Int64?)
         case divergedKeys(DivergedKeys)
         case hadErasures(Bool)
+        case expiryStart(milliseconds: Int64?)
         case attempt(TopicScaling.Attempt?)
         case firstEpoch(Int32)
         case step(TopicScaling.Step)
@@ -50,6 +55,7 @@ package struct TopicState: Sendable, Equatable {
             case .closing(let number): (closingName, number.map { "\($0)" })
             case .divergedKeys(let keys): (divergedKeysName, keys.text)
             case .hadErasures(let isTrue): (erasedName, isTrue ? "true" : nil)
+            case .expiryStart(let time): (expiryStartName, time.map { "\($0)" })
             case .attempt(let attempt): (attemptName, attempt?.text)
             case .firstEpoch(let epoch): (epochName, "\(epoch)")
             case .step(let step): ("\(stepPrefix)\(step.children.upperBound)", step.text)

@@ -53,6 +53,10 @@ extension TopicRules {
             }
             try draft.checkUpgraded(for: name, to: row.clusterLevel)
         }
+        for (_, function) in change.new.definition.functions.sorted(by: { $0.key < $1.key }) {
+            try draft.checkUpgraded(
+                for: "the function \(function.rawValue)", to: function.clusterLevel)
+        }
     }
 
     /// Returns the features that must be finalized before a topic gets these settings.

@@ -20,6 +20,7 @@ extension TopicRules {
             "\(TopicSettings.changesName)=true needs cleanup.policy=compact on the topic, without delete"
         )
         try checkMerging(change)
+        try checkExpiry(new.definition)
         try checkFixedKeys(change)
         try checkDiskless(change)
         try checkLakeSettings(change)
@@ -61,6 +62,24 @@ extension TopicRules {
         try require(
             new.partitioning.isHash,
             "\(name) needs \(TopicSettings.partitionerName)=murmur2, crc32 or fnv1a, or two producers could each build half a row"
+        )
+    }
+
+    /// Only a merged table can tell that a tombstone was meant for a row which has changed since.
+    private func checkExpiry(_ table: TopicDefinition) throws(SettingError) {
+        guard let expiryMs = table.mergeOptions.expiryMs else { return }
+        let name: String = TopicSettings.expiryName
+        try require(
+            table.isMerged,
+            "\(name) needs a topic that was created with \(TopicSettings.mergeName), because elsewhere an expiry could delete a row that has just changed. "
+                + "With \(TopicSettings.mergeName)=last, it is an ordinary keyed table")
+        guard expiryMs >= 1000 else {
+            throw .badValue(
+                name, value: "\(expiryMs)", allowed: "at least 1000 milliseconds, or -1 to keep rows")
+        }
+        try require(
+            table.deletes == .allow,
+            "\(name) needs \(TopicSettings.deletesName)=allow, because the readers of this table expect no deletes"
         )
     }
 

@@ -46,15 +46,17 @@ package struct ReadSourceRequest: RequestMessage {
         package var offset: Int64 = 0
         package var committedEnd: Int64 = 0
         package var rowBytes: Int32 = 0
+        package var expired: [Expired] = []
 
         package init() {}
 
-        package init(index: Int32 = 0, leaderEpoch: Int32 = 0, offset: Int64 = 0, committedEnd: Int64 = 0, rowBytes: Int32 = 0) {
+        package init(index: Int32 = 0, leaderEpoch: Int32 = 0, offset: Int64 = 0, committedEnd: Int64 = 0, rowBytes: Int32 = 0, expired: [Expired] = []) {
             self.index = index
             self.leaderEpoch = leaderEpoch
             self.offset = offset
             self.committedEnd = committedEnd
             self.rowBytes = rowBytes
+            self.expired = expired
         }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
@@ -66,6 +68,7 @@ package struct ReadSourceRequest: RequestMessage {
             while let tag = reader.next(&tags) {
                 switch tag {
                 case 0: rowBytes = reader.int32()
+                case 1: expired = reader.structs(true, version)
                 default: break
                 }
             }
@@ -81,6 +84,40 @@ package struct ReadSourceRequest: RequestMessage {
                 writer.begin(0, &tags)
                 writer.int32(rowBytes)
                 writer.end(&tags)
+            }
+            if !expired.isEmpty {
+                writer.begin(1, &tags)
+                writer.structs(expired, true, version)
+                writer.end(&tags)
+            }
+        }
+
+        /// What one of `expired` holds.
+        package struct Expired: Fields {
+            package var key: [UInt8] = []
+            package var keySchema: [UInt8]? = nil
+            package var offset: Int64 = 0
+
+            package init() {}
+
+            package init(key: [UInt8] = [], keySchema: [UInt8]? = nil, offset: Int64 = 0) {
+                self.key = key
+                self.keySchema = keySchema
+                self.offset = offset
+            }
+
+            @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
+                key = reader.bytes(true)
+                keySchema = reader.optionalBytes(true, nullable: true)
+                offset = reader.int64()
+                reader.skipTags(true)
+            }
+
+            @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
+                writer.bytes(key, true)
+                writer.optionalBytes(keySchema, true, nullable: true)
+                writer.int64(offset)
+                writer.noTags(true)
             }
         }
     }

@@ -43,10 +43,11 @@ package struct ReadSourceResponse: ResponseMessage {
         package var isSettled: Bool = false
         package var nextOffset: Int64 = 0
         package var batches: [UInt8] = []
+        package var expiredEnd: Int64 = 0
 
         package init() {}
 
-        package init(errorCode: Int16 = 0, problem: String? = nil, startOffset: Int64 = 0, stableEnd: Int64 = 0, purgeEnd: Int64 = 0, purgeDigest: Int64 = 0, round: Int64 = 0, isQuiet: Bool = false, isSettled: Bool = false, nextOffset: Int64 = 0, batches: [UInt8] = []) {
+        package init(errorCode: Int16 = 0, problem: String? = nil, startOffset: Int64 = 0, stableEnd: Int64 = 0, purgeEnd: Int64 = 0, purgeDigest: Int64 = 0, round: Int64 = 0, isQuiet: Bool = false, isSettled: Bool = false, nextOffset: Int64 = 0, batches: [UInt8] = [], expiredEnd: Int64 = 0) {
             self.errorCode = errorCode
             self.problem = problem
             self.startOffset = startOffset
@@ -58,6 +59,7 @@ package struct ReadSourceResponse: ResponseMessage {
             self.isSettled = isSettled
             self.nextOffset = nextOffset
             self.batches = batches
+            self.expiredEnd = expiredEnd
         }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
@@ -72,7 +74,13 @@ package struct ReadSourceResponse: ResponseMessage {
             isSettled = reader.bool()
             nextOffset = reader.int64()
             batches = reader.bytes(true)
-            reader.skipTags(true)
+            var tags = reader.tags()
+            while let tag = reader.next(&tags) {
+                switch tag {
+                case 0: expiredEnd = reader.int64()
+                default: break
+                }
+            }
         }
 
         @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
@@ -87,7 +95,12 @@ package struct ReadSourceResponse: ResponseMessage {
             writer.bool(isSettled)
             writer.int64(nextOffset)
             writer.bytes(batches, true)
-            writer.noTags(true)
+            var tags = writer.tags()
+            if expiredEnd != 0 {
+                writer.begin(0, &tags)
+                writer.int64(expiredEnd)
+                writer.end(&tags)
+            }
         }
     }
 }

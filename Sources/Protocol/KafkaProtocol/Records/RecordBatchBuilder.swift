@@ -41,16 +41,19 @@ package struct RecordBatchBuilder: ~Copyable {
         append(headers)
     }
 
-    /// Appends a record with the key and the headers of another one.
+    /// Appends a record with the key and the headers of another one, and optionally with a further header.
     package mutating func append(
-        like record: borrowing Record, timestamp: Int64, value: RawSpan?, offsetDelta: Int32
+        like record: borrowing Record, timestamp: Int64, value: RawSpan?, offsetDelta: Int32,
+        adding further: (name: String, value: [UInt8]?)? = nil
     ) {
-        let count: Int64 = Int64(record.headerCount)
+        let count: Int64 = Int64(record.headerCount) + (further == nil ? 0 : 1)
         begin(
             timestamp, record.key, value, offsetDelta,
-            headerBytes: Varint.byteCount(count) + record.headerBytes.byteCount)
+            headerBytes: Varint.byteCount(count) + record.headerBytes.byteCount
+                + (further.map(Self.byteCount(ofHeader:)) ?? 0))
         records.appendVarint(count)
         records.append(record.headerBytes)
+        if let further { append(header: further) }
     }
 
     /// Appends all of a record but its headers.
@@ -113,21 +116,25 @@ package struct RecordBatchBuilder: ~Copyable {
 extension RecordBatchBuilder {
     private mutating func append(_ headers: [(name: String, value: [UInt8]?)]) {
         records.appendVarint(Int64(headers.count))
-        for (name, value) in headers {
-            records.appendVarint(Int64(name.utf8.count))
-            for byte in name.utf8 { records.append(byte) }
-            if let value {
-                unsafe records.appendSized(value.span.bytes)
-            } else {
-                records.appendSized(nil)
-            }
+        for header in headers { append(header: header) }
+    }
+
+    private mutating func append(header: (name: String, value: [UInt8]?)) {
+        records.appendVarint(Int64(header.name.utf8.count))
+        for byte in header.name.utf8 { records.append(byte) }
+        if let value = header.value {
+            unsafe records.appendSized(value.span.bytes)
+        } else {
+            records.appendSized(nil)
         }
     }
 
     private static func byteCount(of headers: [(name: String, value: [UInt8]?)]) -> Int {
-        headers.reduce(Varint.byteCount(Int64(headers.count))) { sum, header in
-            sum + sizedByteCount(header.name.utf8.count) + sizedByteCount(header.value?.count)
-        }
+        headers.reduce(Varint.byteCount(Int64(headers.count))) { $0 + byteCount(ofHeader: $1) }
+    }
+
+    private static func byteCount(ofHeader header: (name: String, value: [UInt8]?)) -> Int {
+        sizedByteCount(header.name.utf8.count) + sizedByteCount(header.value?.count)
     }
 
     /// The size of `count` bytes with their length prefix; a `count` of nil stands for null.
