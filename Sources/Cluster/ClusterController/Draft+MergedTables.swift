@@ -54,7 +54,9 @@ extension Draft {
         guard resource.kind == .topic, let topic = image.topics[resource.name],
             topic.definition.expiresRows == (topic.definition.state.expiryStartMs == nil)
         else { return }
-        set(.expiryStart(milliseconds: topic.definition.expiresRows ? now.rawValue : nil), of: topic)
+        set(
+            .expiryStart(milliseconds: topic.definition.expiresRows ? now.rawValue : nil), of: topic
+        )
     }
 
     /// Notes that an input has just been deleted, and forgets the oldest such note if there are too many.

@@ -170,7 +170,7 @@ final class AvroMerger {
         let type: Int = plan.fields[cell].type
         let outcome: MergeEngine.Function.Outcome = try function.combine(
             new[cell], with: isNull(cell, in: old) ? nil : old[cell]
-        ) { value throws(DataError) in try quantity(value, as: type) }
+        ) { value throws(DataError) in try quantity(value, as: type, for: function) }
         switch outcome {
         case .old: new.remove(cell)
         case .new: break
@@ -186,14 +186,18 @@ final class AvroMerger {
         }
     }
 
-    private func quantity(_ value: RawSpan, as type: Int) throws(DataError) -> Quantity? {
+    private func quantity(_ value: RawSpan, as type: Int, for function: MergeEngine.Function)
+        throws(DataError) -> Quantity?
+    {
         var reader: PayloadReader = PayloadReader(value)
         let index: Int = try plan.schema.branch(of: type, in: &reader)
         switch (plan.schema.types[index].kind, plan.schema.types[index].logical) {
         case (.int, _), (.long, _): return .exact(DecimalNumber(Int128(try reader.long())))
         case (.float, _): return .floating(Double(Float(bitPattern: try reader.fixed(UInt32.self))))
         case (.double, _): return .floating(Double(bitPattern: try reader.fixed(UInt64.self)))
+        case (.boolean, _): return .boolean(try reader.fixed(UInt8.self) != 0)
         case (let kind, .decimal(_, let scale)?):
+            guard function != .product else { throw DataError(.decimalFactor) }
             let count: Int = kind == .fixed ? reader.remaining : Int(try reader.long())
             return Int128(twosComplement: try reader.take(count)).map {
                 .exact(DecimalNumber($0, scale: Int(scale)))

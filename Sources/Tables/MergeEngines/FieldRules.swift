@@ -10,7 +10,7 @@ struct FieldRules {
     let placeholder: DebeziumPlaceholder?
 
     init(of table: TopicDefinition) {
-        functions = if case .merged(.fields(let named)?) = table.role { named } else { [:] }
+        functions = table.functions
         unwraps = table.rows.unwraps
         placeholder = unwraps ? DebeziumPlaceholder(table.rows.placeholder) : nil
     }

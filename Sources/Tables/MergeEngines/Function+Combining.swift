@@ -25,14 +25,21 @@ extension MergeEngine.Function {
         case .min: try given.isLess(than: known) ? .new : .old
         case .max: try known.isLess(than: given) ? .new : .old
         case .sum: .computed(try known.adding(given))
+        case .product: .computed(try known.multiplied(by: given))
+        case .all: given.isZero ? .new : .old
+        case .any: given.isZero ? .old : .new
         }
     }
 
-    /// Returns a value if the function can take it; nil stands for one that is no number, no time and no text.
+    /// Returns a value if the function can take it; nil stands for one that is no number, no time, no text and no boolean.
     private func operand(_ value: Quantity?) throws(DataError) -> Quantity {
         switch (self, value) {
-        case (.sum, nil), (.sum, .text), (.sum, .time): throw DataError(.noNumber)
-        case (_, nil): throw DataError(.noOrder)
+        case (.all, .boolean(let value)), (.any, .boolean(let value)): return .boolean(value)
+        case (.all, _), (.any, _): throw DataError(.noBoolean)
+        case (.sum, nil), (.sum, .text), (.sum, .time), (.sum, .boolean): throw DataError(.noNumber)
+        case (.product, nil), (.product, .text), (.product, .time), (.product, .boolean):
+            throw DataError(.noFactor)
+        case (_, nil), (_, .boolean): throw DataError(.noOrder)
         case (_, let value?): return value
         }
     }

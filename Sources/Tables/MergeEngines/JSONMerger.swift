@@ -136,6 +136,7 @@ struct JSONMerger {
     }
 
     private static func quantity(_ value: RawSpan) -> Quantity? {
+        if value.has("t", at: 0) || value.has("f", at: 0) { return .boolean(value.has("t", at: 0)) }
         guard value.has("\"", at: 0) else { return Quantity(number: value) }
         return Quantity(
             text: value.contains("\\")

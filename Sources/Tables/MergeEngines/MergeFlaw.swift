@@ -25,9 +25,12 @@ enum MergeFlaw: String {
     case noValue = "it has neither a value nor a default"
     case noVersion = "it has no version that is a number, a time or a text"
     case noNumber = "sum needs a number"
+    case noFactor = "product needs a number"
+    case decimalFactor = "product takes no decimal, whose scale would grow; use a double"
+    case noBoolean = "bool_and and bool_or need true or false"
     case noOrder = "min and max need a number, a time or a text"
     case mixedTypes = "a text cannot be compared with a number or a time"
-    case overflow = "the sum does not fit the field"
+    case overflow = "the sum or the product does not fit the field"
     case tooLarge = "the merged row would be larger than max.message.bytes"
 }
 

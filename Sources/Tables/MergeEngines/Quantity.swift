@@ -2,7 +2,7 @@ import Encoding
 import Fields
 import SchemaCore
 
-/// The value of a field that is compared or summed.
+/// The value of a field that is compared or aggregated.
 enum Quantity {
     case exact(DecimalNumber)
     case floating(Double)
@@ -10,6 +10,7 @@ enum Quantity {
     case text([UInt8], DecimalNumber?)
     /// Nanoseconds since 1970.
     case time(Int128)
+    case boolean(Bool)
 
     /// Reads a number of JSON; one with an exponent is floating.
     init?(number text: RawSpan) {
@@ -44,15 +45,16 @@ enum Quantity {
         switch self {
         case .text(let bytes, _): [UInt8(ascii: "'")] + bytes
         case .time(let time): Array("@\(time)".utf8)
-        case .exact, .floating: Array(number.utf8)
+        case .exact, .floating, .boolean: Array(number.utf8)
         }
     }
 
-    /// Whether it is zero, the start of 1970, or an empty text.
+    /// Whether it is zero, the start of 1970, an empty text, or false.
     var isZero: Bool {
         switch self {
         case .text(let bytes, _): bytes.isEmpty
         case .time(let time): time == 0
+        case .boolean(let isTrue): !isTrue
         case .exact, .floating: double == 0
         }
     }
@@ -66,7 +68,7 @@ enum Quantity {
     private var exact: DecimalNumber? {
         switch self {
         case .exact(let number), .text(_, let number?): number
-        case .floating, .text, .time: nil
+        case .floating, .text, .time, .boolean: nil
         }
     }
 
@@ -108,6 +110,20 @@ enum Quantity {
         }
         guard (left + right).isFinite else { throw DataError(.overflow) }
         return .floating(left + right)
+    }
+
+    /// Whole numbers give an exact product, and others a double, because their digits would grow with each factor.
+    func multiplied(by other: Quantity) throws(DataError) -> Quantity {
+        if let left = exact, let right = other.exact, left.exponent == 0, right.exponent == 0 {
+            guard let left = left.unscaled(scale: 0), let right = right.unscaled(scale: 0),
+                case (let product, false) = left.multipliedReportingOverflow(by: right),
+                product.magnitude < .ten(toThe: 38)
+            else { throw DataError(.overflow) }
+            return .exact(DecimalNumber(product))
+        }
+        guard let left = double, let right = other.double else { throw DataError(.noFactor) }
+        guard (left * right).isFinite else { throw DataError(.overflow) }
+        return .floating(left * right)
     }
 }
 

@@ -75,7 +75,8 @@ extension TopicRules {
                 + "With \(TopicSettings.mergeName)=last, it is an ordinary keyed table")
         guard expiryMs >= 1000 else {
             throw .badValue(
-                name, value: "\(expiryMs)", allowed: "at least 1000 milliseconds, or -1 to keep rows")
+                name, value: "\(expiryMs)",
+                allowed: "at least 1000 milliseconds, or -1 to keep rows")
         }
         try require(
             table.deletes == .allow,
