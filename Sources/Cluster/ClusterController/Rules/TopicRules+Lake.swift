@@ -41,7 +41,6 @@ extension TopicRules {
             let name: String = table.unwraps ? unwrap : table.histories.isEmpty ? lag : history
             return .conflict([name, mode], "\(name) needs an upsert table: set \(mode)=upsert")
         }
-        let partitioning: String = "strom.lake.partition.by"
         func refusal(_ name: String, _ reason: String) -> SettingError {
             .conflict(
                 [name, mode],
@@ -53,8 +52,13 @@ extension TopicRules {
                 "deletes rows, which Strom cannot do in \(format): take iceberg and delta"
             )
         }
-        if overrides[partitioning] != nil, !table.partitioning.isEmpty {
-            return refusal(partitioning, "has no partitions: remove \(partitioning)")
+        if !table.upsertPartitioning.isEmpty {
+            do throws(SettingError) {
+                try draft.checkUpgraded(
+                    for: "\(TopicSettings.partitioningName) on an upsert table", to: 5)
+            } catch {
+                return error
+            }
         }
         guard table.retentionMs >= 0, table.histories.isEmpty else { return nil }
         return refusal(retention, "keeps each key until its tombstone: remove \(retention)")

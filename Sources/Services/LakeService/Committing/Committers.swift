@@ -44,6 +44,13 @@ struct LedTable: Sendable {
             ?? (image.hasUpserts ? settings.shape(isCompacted: isCompacted) : .append)
     }
 
+    /// Returns the terms by which new files are divided.
+    func partitioning(in image: MetadataImage) -> [PartitionTerm] {
+        guard shape.isUpsert else { return settings.partitioning }
+        // The leaders of an earlier version would write one file for all values.
+        return image.clusterVersion >= 5 ? settings.upsertPartitioning : []
+    }
+
     /// Throws if an upsert table conflicts with its formats.
     ///
     /// The controller cannot always check this, because its settings may differ from this broker's.

@@ -50,15 +50,14 @@ struct RoundResult: Sendable {
         if !gaps.isEmpty { change.summary[Self.gapsName] = JSON.object(gaps).text }
         for response in responses {
             do throws(TableError) {
-                for file in try DataFile.files(in: response.files, spec: draft.metadata.spec) {
+                for file in try draft.metadata.files(in: response.files) {
                     if let deletes = DeleteFile(file) {
                         change.addedDeletes.append(deletes)
                     } else {
                         change.added.append(file)
                     }
                 }
-                for file in try DataFile.files(in: response.removedFiles, spec: draft.metadata.spec)
-                {
+                for file in try draft.metadata.files(in: response.removedFiles) {
                     if let deletes = DeleteFile(file) {
                         change.removedDeletes.append(deletes)
                     } else {
@@ -78,5 +77,12 @@ struct RoundResult: Sendable {
         change.replacesRows = !change.addedDeletes.isEmpty || !change.removed.isEmpty
         counts.rows = change.added.reduce(0) { $0 &+ $1.rowCount }
         counts.bytes = change.added.reduce(0) { $0 &+ $1.byteCount }
+    }
+}
+
+extension TableMetadata {
+    /// Reads the files in a leader's response to a round on this table.
+    func files(in bytes: [UInt8]) throws(TableError) -> [DataFile] {
+        bytes.isEmpty ? [] : try DataFile.files(in: bytes, spec: spec, known: knownSpecs)
     }
 }

@@ -147,7 +147,7 @@ struct TableDraft {
         metadata.properties[TableColumns.propertyName] = columns.json.text
         let problems = metadata.evolve(
             fields: columns.fields, lastFieldId: columns.lastFieldID,
-            partitionBy: led.shape.isUpsert ? [] : led.settings.partitioning)
+            partitionBy: led.partitioning(in: lake.broker.image))
         if external != nil { metadata.noteSpec(after: loaded) }
         for index in histories.indices { histories[index].follow(columns) }
         let expires: Bool = led.settings.isMaintained && led.settings.expiresSnapshots

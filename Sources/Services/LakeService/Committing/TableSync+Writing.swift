@@ -64,8 +64,7 @@ extension TableSync {
     /// The leader may have stored files, which Hudi would count as rows if this round's instant were committed.
     func abandon(_ answers: [Lake.LeaderAnswer], of draft: TableDraft) {
         for answer in answers {
-            draft.discard(
-                (try? DataFile.files(in: answer.response.files, spec: draft.metadata.spec)) ?? [])
+            draft.discard((try? draft.metadata.files(in: answer.response.files)) ?? [])
         }
         for answer in answers where answer.fault != nil {
             let named: [Int32] = answer.response.partitions.map(\.index)
@@ -83,7 +82,9 @@ extension TableSync {
     func noteScattering(_ round: RoundResult, _ draft: TableDraft) {
         let files = Int64(round.change.added.count)
         let isCut: Bool = !goals.isEmpty && round.neededSchemas.isEmpty
-        let isScattered: Bool = files >= (isCut ? 16 : 2048) && round.counts.rows < 8 * files
+        let isScattered: Bool =
+            !draft.metadata.spec.parts.isEmpty && files >= (isCut ? 16 : 2048)
+            && round.counts.rows < 8 * files
         let isNew = notes.withLock { notes in
             defer { notes.isScattered = isScattered }
             return isScattered && !notes.isScattered

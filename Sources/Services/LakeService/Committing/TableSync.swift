@@ -145,7 +145,7 @@ final class TableSync {
             note(goals.first.map { .transient("partition \($0.index) does not advance") })
             return .end
         }
-        if !round.change.added.isEmpty, !draft.led.shape.isUpsert { noteScattering(round, draft) }
+        if !round.change.added.isEmpty { noteScattering(round, draft) }
         draft.count(round, after: pointer)
         return try await commit(round.change, to: draft, at: round.positions, round.counts)
     }

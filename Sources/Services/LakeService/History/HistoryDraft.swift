@@ -43,6 +43,8 @@ struct HistoryDraft: Sendable {
         let subfolder = history.subfolder
         for var file in whole.added where file.name.hasPrefix(subfolder) {
             file.name.removeFirst(subfolder.count)
+            file.specId = metadata.spec.id
+            file.partition = []
             change.added.append(file)
         }
         whole.added = whole.added.filter { !$0.name.hasPrefix(subfolder) }

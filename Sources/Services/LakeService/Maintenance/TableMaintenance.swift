@@ -230,10 +230,10 @@ struct TableMaintenance: Sendable {
         }
         var files: [UpsertFile] = try draft.folder.upsertFiles(of: draft.metadata)
         if isBetweenRounds {
-            // The index lacks each partition's newest file, and would read all that is merged with it.
-            files = zip(files, files.dropFirst()).compactMap { file, next in
-                file.partition == next.partition ? file : nil
-            }
+            // The index lacks each partition's newest files, and would read all that is merged with them.
+            let newest: [Int32: Int64] = Dictionary(
+                files.map { ($0.partition, $0.sequenceNumber) }, uniquingKeysWith: max)
+            files.removeAll { $0.sequenceNumber == newest[$0.partition] }
         }
         let rewrites = Rewrites(
             of: files, in: draft.metadata,

@@ -24,35 +24,45 @@ struct MovedRows {
     var isComplete: Bool { files.isEmpty }
     var isBetweenFiles: Bool { open == nil }
 
-    /// Adds the next row group's rows to the empty `rows`, as rows of the child.
+    /// Offers the next row group's rows to `take`, as rows of the child.
+    ///
+    /// That returns how many of the first it has taken. If it leaves some, the file's search ends, and so must the round.
     ///
     /// - Returns: a file whose search has ended and has moved rows, with all its old and new deleted positions.
-    mutating func proceed(into rows: inout RowGroup) throws(LakeError)
-        -> (file: UpsertFile, deleted: DeletionVector)?
+    mutating func proceed(with fields: [Field], _ take: (HeldRows) throws(LakeError) -> Int)
+        throws(LakeError) -> (file: UpsertFile, deleted: DeletionVector)?
     {
         guard let file = files.first else { return nil }
         var live: LiveRows =
             if let open { open } else { try LiveRows(file.data, without: file.deletes, in: folder) }
-        guard !live.isAtEnd else {
-            open = nil
+        if live.isAtEnd {
             files = files.dropFirst()
-            return live.deleted.count > file.deletes?.entry.rowCount ?? 0
-                ? (file, live.deleted) : nil
-        }
-        let moving: [Int] = try live.numbers(placedBy: keyFilter)
-        if !moving.isEmpty {
-            try live.copy(moving, into: &rows)
-            for (column, value) in [(RecordColumn.partition, child), (.leaderEpoch, 0)] {
-                guard let leaf = rows.leaves.firstIndex(where: { $0.id == column.id }) else {
-                    throw .permanent("the table lacks a column of its records")
-                }
-                let values = moving.indices.map { ($0, Bound.integer(Int128(value))) }
-                rows.replaceValues(of: leaf, by: Dictionary(uniqueKeysWithValues: values))
+        } else {
+            let moving: [Int] = try live.numbers(placedBy: keyFilter)
+            let count: Int = moving.isEmpty ? 0 : try take(copy(moving, of: live, fields))
+            for row in moving.prefix(count) { live.delete(row) }
+            if count == moving.count {
+                live.advance()
+                open = live
+                return nil
             }
         }
-        for row in moving { live.delete(row) }
-        live.advance()
-        open = live
-        return nil
+        open = nil
+        return live.deleted.count > file.deletes?.entry.rowCount ?? 0 ? (file, live.deleted) : nil
+    }
+
+    private func copy(_ moving: [Int], of live: LiveRows, _ fields: [Field]) throws(LakeError)
+        -> HeldRows
+    {
+        let held: HeldRows = HeldRows(fields: fields)
+        try live.copy(moving, into: &held.rows)
+        for (column, value) in [(RecordColumn.partition, child), (.leaderEpoch, 0)] {
+            guard let leaf = held.rows.leaves.firstIndex(where: { $0.id == column.id }) else {
+                throw .permanent("the table lacks a column of its records")
+            }
+            let values = moving.indices.map { ($0, Bound.integer(Int128(value))) }
+            held.rows.replaceValues(of: leaf, by: Dictionary(uniqueKeysWithValues: values))
+        }
+        return held
     }
 }

@@ -1,6 +1,14 @@
 import Encoding
 import Iceberg
 
+/// A row that the index names.
+struct WantedRow {
+    /// The record that replaces it, or a negative number if the row is only to be deleted.
+    let record: Int
+    /// The ``UpsertFile/valueHash`` of the file in which the index has found it; 0 if any file may have it.
+    let valueHash: Int64
+}
+
 /// Finds the rows of the table that a batch replaces, one row group at a time.
 ///
 /// The index may name a row that is deleted or gone; its key then has no row.
@@ -8,20 +16,28 @@ struct ReplacedRows {
     /// The records of the batch whose rows were found.
     private(set) var found: Set<Int> = []
     /// Nil if the batch's only record replaces all rows.
-    private let wanted: [RowID: Int]?
+    private let wanted: [RowID: WantedRow]?
     private let folder: TableFolder
     private var files: ArraySlice<UpsertFile>
     private var open: LiveRows?
 
-    /// `wanted` has the record for each row that the index names, or a negative number if the row is only to be deleted.
-    init(_ wanted: [RowID: Int], among files: [UpsertFile], in folder: TableFolder) {
-        let offsets: [Int64] = wanted.keys.map { $0.offset }.sorted(by: <)
+    /// Chooses the files by their offsets and their partition values, since the offsets of different values interleave.
+    ///
+    /// A merge keeps a row's value, or else puts it into a file without one.
+    init(_ wanted: [RowID: WantedRow], among files: [UpsertFile], in folder: TableFolder) {
+        var offsets: [Int64: [Int64]] = [:]
+        for (id, row) in wanted { offsets[row.valueHash, default: []].append(id.offset) }
+        offsets = offsets.mapValues { $0.sorted(by: <) }
         self.wanted = wanted
         self.folder = folder
         self.files =
             files.filter { file in
-                let index = offsets.partitionPoint { $0 < file.offsets.lowerBound }
-                return index < offsets.count && file.offsets.contains(offsets[index])
+                let hash: Int64 = file.valueHash
+                return (hash == 0 ? Array(offsets.keys) : [0, hash]).contains {
+                    let own: [Int64] = offsets[$0] ?? []
+                    let index: Int = own.partitionPoint { $0 < file.offsets.lowerBound }
+                    return index < own.count && file.offsets.contains(own[index])
+                }
             }[...]
     }
 
@@ -54,7 +70,7 @@ struct ReplacedRows {
         var rows: [Int] = []
         var records: [Int] = []
         try live.forEachID { row, id in
-            guard let record = wanted == nil ? 0 : wanted?[id] else { return }
+            guard let record = wanted == nil ? 0 : wanted?[id]?.record else { return }
             rows.append(row)
             records.append(record)
         }

@@ -14,12 +14,16 @@ import Parquet
 
 /// The files that a leader writes for an upsert table in a round.
 ///
-/// Each partition gets a data file, and a delete file for each of its files that loses rows. Each history gets one file.
+/// Each partition of the topic gets a data file for each partition value, and a delete file for each of its files that loses
+/// rows. A row is found by its offset in whichever file has it, so an update can move it to another value. Each history gets one file.
 final class UpsertFiles: RoundOutput {
     private(set) var uploaded: [DataFile] = []
     private(set) var removed: [DataFile] = []
     private let tableID: Uuid
     private let fields: [Field]
+    /// The spec of new data files, and the leaves of its columns.
+    private let spec: PartitionSpec
+    private let sourceLeaves: [Int]
     private let destination: NewFiles
     private let folder: TableFolder
     /// The version on which the round rests, with the round's columns.
@@ -45,9 +49,11 @@ final class UpsertFiles: RoundOutput {
     /// The forms of the partition's keys.
     private var notes: KeyStatistics?
     private let topicID: Uuid
-    /// The partition's new file, and the records of the batch that are still to be copied into it.
-    private var file: FileWriter
+    /// The partition's new files, and the records of the batch that are still to be copied into them.
+    private var newRows: RoundFiles
     private var survivors: [Int] = []
+    /// The values of the batch's records or of the moved rows, which end the partition's turn if they are many.
+    private var values: PartitionValues
 
     /// A round ends when the histories' files have this size, which bounds the spool.
     private static let maxBytes: Int = 256 << 20
@@ -56,8 +62,7 @@ final class UpsertFiles: RoundOutput {
 
     init(
         _ order: AskLakeRequest.Order, of topicID: Uuid, _ columns: TableColumns,
-        _ keys: PrimaryKeyResolver,
-        _ destination: NewFiles
+        _ spec: PartitionSpec, _ keys: PrimaryKeyResolver, _ destination: NewFiles
     )
         throws(LakeError)
     {
@@ -70,6 +75,8 @@ final class UpsertFiles: RoundOutput {
         tableID = order.tableId
         self.topicID = topicID
         self.fields = fields
+        self.spec = spec
+        sourceLeaves = spec.sourceLeaves(in: fields)
         self.destination = destination
         folder = destination.folder.externalParent ?? destination.folder
         let external = try ExternalTable(roundKey: order.metadataKey, in: lake.store.catalog)
@@ -85,7 +92,8 @@ final class UpsertFiles: RoundOutput {
         self.keys = keys
         unavailable = columns.unwraps ? UnavailableValues(columns) : nil
         batch = UpsertBatch(fields: fields)
-        file = destination.newFile(fields)
+        newRows = RoundFiles(fields, spec, destination)
+        values = PartitionValues(for: destination)
         // An external table outlasts its pointer, whose versions begin anew after a drop.
         let commit: Int64 = (external?.metadata.lastSequenceNumber ?? order.version) + 1
         histories = TableShape(bits: order.shape).histories.map {
@@ -107,6 +115,9 @@ final class UpsertFiles: RoundOutput {
 
     var fault: LakeError? { nil }
 
+    /// The specs that the files which lose rows may have.
+    var knownSpecs: [PartitionSpec] { table.knownSpecs }
+
     /// Adds what only a table that unwraps has to tell.
     func report(to response: inout AskLakeResponse) {
         guard let unavailable else { return }
@@ -121,7 +132,8 @@ final class UpsertFiles: RoundOutput {
     }
 
     func noteMemory() {
-        let own: Int = 2 * batch.byteCount + file.rows.memoryByteCount + tableBytes
+        newRows.noteMemory()
+        let own: Int = 2 * batch.byteCount + values.byteCount + tableBytes
         destination.memory.byteCount = histories.reduce(own) { $0 + $1.file.rows.memoryByteCount }
     }
 
@@ -143,7 +155,9 @@ final class UpsertFiles: RoundOutput {
     func append(_ record: borrowing Record, at place: RowOrigin, with writer: inout RowWriter)
         -> Bool?
     {
-        guard batch.byteCount < destination.rowBytes, !batch.truncates else { return nil }
+        guard batch.byteCount < destination.rowBytes, !batch.truncates, !values.isFull else {
+            return nil
+        }
         if unavailable != nil, record.key == nil, writer.event(record, at: place) == .truncation,
             destination.lake.broker.image.appliesTruncations(of: topicID)
         {
@@ -153,6 +167,12 @@ final class UpsertFiles: RoundOutput {
             return true
         }
         let isGood: Bool = batch.append(record, at: place, with: &writer, keys)
+        if !spec.parts.isEmpty, !record.deletesKey {
+            values.insert(
+                zip(spec.parts, sourceLeaves).map {
+                    $0.value(for: batch.held.rows.lastValue(of: $1))
+                })
+        }
         if unavailable != nil, record.value != nil, let time = place.microseconds,
             !writer.layout.isEmpty
         {
@@ -166,7 +186,7 @@ final class UpsertFiles: RoundOutput {
         defer { noteMemory() }
         guard var replaced = replaced.take() else {
             defer { if duplicates.isEmpty { index = nil } }
-            guard !batch.entries.isEmpty else { return false }
+            guard !batch.entries.isEmpty else { return try uploadNewRows() }
             if let notes {
                 destination.lake.broker.service(KeyedTopics.self)?.watch.take(notes, of: topicID)
             }
@@ -175,9 +195,9 @@ final class UpsertFiles: RoundOutput {
                 return true
             }
             duplicates = try index?.duplicates() ?? []
-            var wanted: [RowID: Int] = try index?.rows(of: batch.firsts) ?? [:]
+            var wanted: [RowID: WantedRow] = try index?.rows(of: batch.firsts) ?? [:]
             for (number, row) in duplicates.enumerated() where wanted[row] == nil {
-                wanted[row] = ~number
+                wanted[row] = WantedRow(record: ~number, valueHash: 0)
             }
             self.replaced = ReplacedRows(wanted, among: index?.files ?? [], in: folder)
             return true
@@ -187,7 +207,7 @@ final class UpsertFiles: RoundOutput {
                 duplicates.indices.filter { !replaced.found.contains(~$0) }.map { duplicates[$0] })
             duplicates = []
             try endBatch(besides: replaced.found)
-            return false
+            return true
         }
         if let (file, deleted) = try replaced.proceed(noteReplaced) {
             try delete(deleted, in: file)
@@ -217,24 +237,35 @@ final class UpsertFiles: RoundOutput {
             from: files.filter { $0.partition == child % step.children.lowerBound }, in: folder)
     }
 
-    /// Moves some of them into the partition's new file, or stores that and returns false.
+    /// Moves some of them into the partition's new files, or returns false; ``settle()`` stores those.
     func move(_ moved: inout MovedRows) throws(LakeError) -> Bool {
         defer { noteMemory() }
-        guard !moved.isComplete, !moved.isBetweenFiles || file.byteCount < Self.maxBytes else {
-            try endBatch(besides: [])
+        guard !moved.isComplete, !moved.isBetweenFiles || !newRows.isFull && !values.isFull else {
             return false
         }
-        var rows: RowGroup = RowGroup(fields: fields)
-        if let (old, deleted) = try moved.proceed(into: &rows) { try delete(deleted, in: old) }
-        try fill(&rows)
-        file.rows.append(rows: Array(0..<rows.rowCount), of: rows)
-        if file.rows.byteCount >= destination.rowBytes { try file.endRowGroup(keepingMemory: true) }
+        if let (old, deleted) = try moved.proceed(with: fields, takeMoved) {
+            try delete(deleted, in: old)
+        }
         return true
+    }
+
+    /// Adds the first rows for whose values the round has room, and returns their number.
+    private func takeMoved(_ held: HeldRows) throws(LakeError) -> Int {
+        try fill(&held.rows)
+        var count: Int = 0
+        for value in spec.values(of: held.rows, sourceLeaves) where !values.isFull {
+            values.insert(value)
+            count += 1
+        }
+        try newRows.append(Array(0..<count), of: held)
+        return count
     }
 
     func uploadNext() throws(LakeError) -> Bool {
         guard let last = histories.popLast() else { return false }
-        if !last.isEmpty { try upload(last.file, into: last.history.subfolder) }
+        guard !last.isEmpty else { return true }
+        let (name, summary) = try destination.upload(last.file, into: last.history.subfolder)
+        uploaded.append(DataFile(name: name, specId: spec.id, partition: [], summary: summary))
         return true
     }
 
@@ -271,27 +302,30 @@ final class UpsertFiles: RoundOutput {
         guard let last = old else { return }
         guard last.held !== batch.held else { return survivors.append(last.number) }
         // A completed row can be far larger than its record, so it does not wait for the others.
-        file.rows.append(rows: [last.number], of: last.held.rows)
-        if file.rows.byteCount >= destination.rowBytes { try file.endRowGroup(keepingMemory: true) }
+        try newRows.append([last.number], of: last.held)
     }
 
-    /// Applies the changes of the keys that had no row, and stores the new rows.
+    /// Applies the changes of the keys that had no row, and copies the new rows into their files.
     private func endBatch(besides applied: Set<Int>) throws(LakeError) {
         for (record, entry) in batch.entries.enumerated()
         where entry.isFirst && !applied.contains(record) {
             try apply(from: record, replacing: nil)
         }
-        file.rows.append(rows: survivors.sorted(by: <), of: batch.held.rows)
+        try newRows.append(survivors.sorted(by: <), of: batch.held)
         survivors = []
         batch = UpsertBatch(fields: fields)
-        if file.rows.rowCount > 0 || file.byteCount > 0 { try upload(file, into: "") }
-        file = destination.newFile(fields)
     }
 
-    private func upload(_ file: FileWriter, into subfolder: String) throws(LakeError) {
-        let (name, summary) = try destination.upload(file, into: subfolder)
-        uploaded.append(
-            DataFile(name: name, specId: table.spec.id, partition: [], summary: summary))
+    /// Does a step towards storing the partition's new files, or returns false and is ready for the next partition.
+    private func uploadNewRows() throws(LakeError) -> Bool {
+        let count: Int = newRows.uploaded.count
+        guard try newRows.uploadNext() else {
+            newRows = RoundFiles(fields, spec, destination)
+            values = PartitionValues(for: destination)
+            return false
+        }
+        uploaded += newRows.uploaded[count...]
+        return true
     }
 }
 

@@ -11,12 +11,11 @@ import Parquet
 final class RoundFiles: RoundOutput {
     private let fields: [Field]
     private let spec: PartitionSpec
+    private let sourceLeaves: [Int]
     private let destination: NewFiles
-    /// The values in the order of their first rows, the place of each in that order, and the memory that they need.
-    private var values: [PartitionValue] = []
-    private var places: [PartitionValue: Int] = [:]
-    private var valueBytes = 0
-    /// The partition value of the last row, and its place.
+    private let memory: HeldMemory
+    private var values: PartitionValues
+    /// The partition value of the last record, and its place among the values.
     private var value: PartitionValue
     private var current: Int?
     /// The files of the first values that are not uploaded.
@@ -30,12 +29,9 @@ final class RoundFiles: RoundOutput {
     private let leafCount: Int
     private(set) var fault: LakeError?
 
-    /// A round ends at these limits, which bound the spool, the memory for the files' footers, and the time of the uploads.
+    /// A round ends at these limits, which bound the spool and the memory for the files' footers.
     private static let maxBytes = 256 << 20
     private static let maxChunks = 50_000
-    private static let maxFiles = 10_000
-    /// An estimate of the memory for a value, its spill bucket and its file's description, without statistics.
-    private static let minValueBytes = 512
     /// Maintenance and readers that follow a table choose files by the bounds of these columns.
     private static let searchedColumns: [RecordColumn] = [
         .partition, .leaderEpoch, .offset, .timestamp, .schemaID,
@@ -44,7 +40,10 @@ final class RoundFiles: RoundOutput {
     init(_ fields: [Field], _ spec: PartitionSpec, _ destination: NewFiles) {
         self.fields = fields
         self.spec = spec
+        sourceLeaves = spec.sourceLeaves(in: fields)
         self.destination = destination
+        memory = HeldMemory(in: destination.lake.context.memory)
+        values = PartitionValues(for: destination)
         value = spec.parts.map { _ in nil }
         leafCount = ColumnType.struct(fields).leafCount
         maxOpenFiles = max(16, min(256, 8192 / leafCount))
@@ -69,41 +68,58 @@ final class RoundFiles: RoundOutput {
                 current = nil
             }
         }
-        if current == nil { current = places[value] ?? addValue() }
+        if current == nil {
+            current =
+                open.count < maxOpenFiles || !values.isFull ? self.place(of: value) : values[value]
+        }
         guard let current else { return nil }
         do throws(LakeError) {
-            let isGood: Bool
-            if current < maxOpenFiles {
-                let file = open[current]
-                let before = file.rows.byteCount
-                isGood = writer.append(record, at: place, to: &file.rows)
-                rowBytes += file.rows.byteCount - before
-            } else {
-                isGood = writer.append(record, at: place, to: &buckets.row)
-                try buckets.add(to: current - maxOpenFiles)
-            }
-            if rowBytes >= maxRowBytes { try makeRoom() }
-            return isGood
+            return try add(to: current) { writer.append(record, at: place, to: &$0) }
         } catch {
             fault = error
             return nil
         }
     }
 
+    /// Adds copies of the rows with these ascending numbers; the caller must limit how many values they have.
+    func append(_ chosen: [Int], of held: HeldRows) throws(LakeError) {
+        guard !chosen.isEmpty else { return }
+        guard !spec.parts.isEmpty else {
+            return try add(to: place(of: [])) { $0.append(rows: chosen, of: held.rows) }
+        }
+        let own: [PartitionValue] = spec.values(of: held.rows, sourceLeaves)
+        for row in chosen {
+            try add(to: place(of: own[row])) {
+                $0.append(leaves: 0..<leafCount, of: (held, row), to: 0)
+                $0.endRow()
+            }
+        }
+    }
+
+    /// Has `write` add rows for the value at a place; only one if the table is partitioned.
+    @inline(__always) private func add<Result>(
+        to place: Int, _ write: (inout RowGroup) -> Result
+    ) throws(LakeError) -> Result {
+        let result: Result
+        if place < maxOpenFiles {
+            let file: FileWriter = open[place]
+            let before: Int = file.rows.byteCount
+            result = write(&file.rows)
+            rowBytes += file.rows.byteCount - before
+        } else {
+            result = write(&buckets.row)
+            try buckets.add(to: place - maxOpenFiles)
+        }
+        if rowBytes >= maxRowBytes { try makeRoom() }
+        return result
+    }
+
     private var maxRowBytes: Int { destination.rowBytes - buckets.heldBytes }
 
-    /// Returns the place of the new value; nil if the round has no room for it.
-    private func addValue() -> Int? {
-        if open.count < maxOpenFiles {
-            open.append(destination.newFile(fields))
-        } else if values.count >= Self.maxFiles || valueBytes >= destination.rowBytes / 2 {
-            return nil
-        }
-        valueBytes += Self.minValueBytes
-        for case .bytes(let bytes)? in value { valueBytes += bytes.count }
-        places[value] = values.count
-        values.append(value)
-        return values.count - 1
+    private func place(of value: PartitionValue) -> Int {
+        let place: Int = values.insert(value)
+        if place == open.count, place < maxOpenFiles { open.append(destination.newFile(fields)) }
+        return place
     }
 
     private func makeRoom() throws(LakeError) {
@@ -116,16 +132,14 @@ final class RoundFiles: RoundOutput {
 
     func noteMemory() {
         let statistics: Int = uploaded.count * (uploaded.first?.statisticsByteCount ?? 0)
-        destination.memory.byteCount = open.reduce(
-            valueBytes + statistics + buckets.memoryByteCount
-        ) {
+        memory.byteCount = open.reduce(values.byteCount + statistics + buckets.memoryByteCount) {
             $0 + $1.rows.memoryByteCount
         }
     }
 
     func uploadNext() throws(LakeError) -> Bool {
         let place = uploaded.count
-        guard place < values.count else { return false }
+        guard place < values.all.count else { return false }
         if open.isEmpty { open.append(destination.newFile(fields)) }
         let file = open[0]
         while place >= maxOpenFiles, try buckets.move(from: place - maxOpenFiles, to: &file.rows) {
@@ -136,8 +150,9 @@ final class RoundFiles: RoundOutput {
         }
         noteMemory()
         let (name, summary) = try destination.upload(open.removeFirst())
-        var new = DataFile(name: name, specId: spec.id, partition: values[place], summary: summary)
-        if values.count > maxOpenFiles { new.columns = fitting(new.columns) }
+        var new = DataFile(
+            name: name, specId: spec.id, partition: values.all[place], summary: summary)
+        if values.all.count > maxOpenFiles { new.columns = fitting(new.columns) }
         uploaded.append(new)
         return true
     }
@@ -149,7 +164,7 @@ final class RoundFiles: RoundOutput {
         let needed: [Int] =
             Self.searchedColumns.map { $0.id } + spec.parts.map { $0.source.id }
             + columns.suffix(1).map { $0.id }
-        let count: Int = destination.rowBytes / DataFile.columnBytes / values.count
+        let count: Int = destination.rowBytes / DataFile.columnBytes / values.all.count
         return columns.prefix(count) + columns.dropFirst(count).filter { needed.contains($0.id) }
     }
 

@@ -78,7 +78,7 @@ final class WriteJob {
         let destination = try NewFiles(
             at: order.location, instant: Timestamp(rawValue: order.instantMs), in: lake)
         if request.question == LakeOperation.upsert.rawValue {
-            files = try UpsertFiles(order, of: request.topicId, columns, keys, destination)
+            files = try UpsertFiles(order, of: request.topicId, columns, spec, keys, destination)
         } else {
             files = RoundFiles(columns.fields, spec, destination)
         }
@@ -113,8 +113,9 @@ final class WriteJob {
             PartitionReport(of: $0)
         }
         (files as? UpsertFiles)?.report(to: &response)
-        response.files = DataFile.bytes(of: files.uploaded, spec: spec)
-        response.removedFiles = DataFile.bytes(of: files.removed, spec: spec)
+        let known: [PartitionSpec] = (files as? UpsertFiles)?.knownSpecs ?? []
+        response.files = DataFile.bytes(of: files.uploaded, spec: spec, known: known)
+        response.removedFiles = DataFile.bytes(of: files.removed, spec: spec, known: known)
         return response
     }
 

@@ -7,7 +7,8 @@ package import Syscalls
 /// The deleted rows of one data file.
 ///
 /// An upsert does not rewrite a data file, but records the positions of the rows that it replaces.
-/// Further deletions replace the delete file with a new one, so a data file has at most one.
+/// Further deletions replace the delete file with a new one, so a data file has at most one. It has the data
+/// file's spec and partition value, by which readers choose it.
 ///
 /// The positions are stored in two objects. Iceberg's is Parquet in format version 2, and Puffin in
 /// version 3. Its name `ID_SIZE_TIME_deletes` carries ``id``, ``bitmapByteCount`` and ``since``, for
@@ -73,7 +74,7 @@ package struct DeleteFile: Equatable, Sendable {
         // Equal bounds of `file_path` tell readers that the deletes apply to one data file only.
         entry = DataFile(
             name: "\(self.id)_\(bitmapByteCount)_\(since.rawValue)_deletes.\(ending)",
-            specId: file.specId, partition: [], rowCount: Int64(count), byteCount: 0,
+            specId: file.specId, partition: file.partition, rowCount: Int64(count), byteCount: 0,
             columns: [DataFile.Column(id: Self.fields[0].id, lowerBound: path, upperBound: path)])
     }
 

@@ -9,6 +9,9 @@ package struct UpsertFile: Sendable {
     /// The bounds of its rows' offsets.
     package let offsets: ClosedRange<Int64>
 
+    /// The number of the commit that brought its newest rows.
+    package var sequenceNumber: Int64 { data.sequenceNumber ?? 0 }
+
     /// How many of its rows are not deleted.
     package var liveRowCount: Int64 { data.rowCount - (deletes?.entry.rowCount ?? 0) }
 }
@@ -35,7 +38,7 @@ extension TableFolder {
         return files
     }
 
-    /// The files of an upsert table, by partition and then the oldest first.
+    /// The files of an upsert table, by partition, then the oldest first, and then by name.
     package func upsertFiles(of table: TableMetadata) throws(TableError) -> [UpsertFile] {
         let deletes = try deleteFiles(of: table)
         let ids: [Int?] = ["__partition", "__offset"].map { name in
@@ -55,9 +58,8 @@ extension TableFolder {
                     partition: Int32(clamping: partitions.lowerBound), offsets: offsets))
         }
         return files.sorted {
-            ($0.partition, $0.data.sequenceNumber ?? 0) < (
-                $1.partition, $1.data.sequenceNumber ?? 0
-            )
+            ($0.partition, $0.sequenceNumber, $0.data.name)
+                < ($1.partition, $1.sequenceNumber, $1.data.name)
         }
     }
 

@@ -1,8 +1,9 @@
+import Parquet
 package import Syscalls
 
 /// The merges that are due in an upsert table, which also drop the deleted rows.
 ///
-/// Small files merge as in any table; see ``FileMerge``. A file is also rewritten alone if a large
+/// Small files merge as in any table, but only within a partition of the topic; see ``FileMerge``. A file is also rewritten alone if a large
 /// share of its rows is deleted, or if a deleted row has reached its deadline for removal.
 package struct Rewrites {
     /// The merges that are due, no two of which share a file.
@@ -23,10 +24,10 @@ package struct Rewrites {
         mergesFiles: Bool = true
     ) {
         oldestDelete = files.compactMap { $0.deletes?.since }.min()
-        var rest = files[...]
-        while let partition = rest.first?.partition {
-            let group = rest.prefix { $0.partition == partition }
-            rest = rest.dropFirst(group.count)
+        let groups: [PartitionValue: [UpsertFile]] = Dictionary(grouping: files) {
+            $0.data.partition + [.integer(Int128($0.data.specId)), .integer(Int128($0.partition))]
+        }
+        for group in groups.values {
             let small = group.map { $0.data }.filter {
                 mergesFiles && $0.byteCount < FileMerge.maxBytes / 2
             }
@@ -47,7 +48,8 @@ package struct Rewrites {
         // A job may run only the first merges. The oldest files come first, so that busy partitions
         // cannot starve the others.
         merges = merges.sorted {
-            $0.files.last?.sequenceNumber ?? 0 < $1.files.last?.sequenceNumber ?? 0
+            ($0.files.last?.sequenceNumber ?? 0, $0.files[0].name)
+                < ($1.files.last?.sequenceNumber ?? 0, $1.files[0].name)
         }
     }
 }

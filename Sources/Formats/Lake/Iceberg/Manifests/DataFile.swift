@@ -91,32 +91,6 @@ extension DataFile {
 
     /// Whether the file has a name in the form that Strom generates.
     package var isOwn: Bool { name.dropLast(25).hasSuffix("_0-0-0_") }
-
-    /// Files of one spec, for a request between brokers.
-    package static func bytes(of files: [DataFile], spec: PartitionSpec) -> [UInt8] {
-        guard !files.isEmpty else { return [] }
-        let schema = AvroSchema(own: ManifestSchema.dataFile(spec, formatVersion: 2).text)
-        var bytes: [UInt8] = []
-        for file in files { schema.append(file.value(path: file.name, spec), to: &bytes) }
-        return bytes
-    }
-
-    /// Reads what ``bytes(of:spec:)`` writes.
-    package static func files(in bytes: [UInt8], spec: PartitionSpec) throws(TableError)
-        -> [DataFile]
-    {
-        guard !bytes.isEmpty else { return [] }
-        let schema = AvroSchema(own: ManifestSchema.dataFile(spec, formatVersion: 2).text)
-        var files: [DataFile] = []
-        var position: Int = 0
-        while position < bytes.count {
-            guard let value = try? schema.value(in: bytes, at: &position),
-                let file = DataFile(value, spec)
-            else { throw .unreadable("the description of a data file is damaged") }
-            files.append(file)
-        }
-        return files
-    }
 }
 
 // MARK: - Avro

@@ -168,7 +168,8 @@ extension TableMetadata {
         file.partition = []
     }
 
-    private var knownSpecs: [PartitionSpec] {
+    /// The specs that Strom can write.
+    package var knownSpecs: [PartitionSpec] {
         specs.compactMap { try? PartitionSpec(json: $0, fields: fields) }
     }
 

@@ -76,9 +76,6 @@ public final class PartitionTerm {
                 !isSet(given),
                 "and the option '" + SETTING + "' does the same. Remove one of the two.");
         require(
-                table.key.isEmpty(),
-                "but that cannot be partitioned if it has a primary key. Remove one of the two.");
-        require(
                 !Tables.settings(table.options).getOrDefault(Tables.LAKE, "").isBlank(),
                 "so it needs the option '" + Tables.LAKE + "' = 'iceberg'.");
         List<PartitionTerm> terms = new ArrayList<>();
