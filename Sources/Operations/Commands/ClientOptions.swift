@@ -151,7 +151,8 @@ package final class ClientOptions: ParsableArguments {
     package func identity(_ properties: ClientProperties, movesRecords: Bool = false) throws
         -> ClientIdentity
     {
-        try properties.clientIdentity(defaultID: "strom-cli", movesRecords: movesRecords)
+        try properties.clientIdentity(
+            defaultID: "strom-cli", at: brokers(properties), movesRecords: movesRecords)
     }
 
     /// The properties of Kafka's clients that were given, also by a profile.

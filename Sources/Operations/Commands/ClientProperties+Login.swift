@@ -8,22 +8,29 @@ extension ClientProperties {
     /// The client id, the software name and the login that a command sends to brokers.
     ///
     /// A zone in the id has brokers name stand-ins as leaders. So only a command that `movesRecords` sends it.
-    package func clientIdentity(defaultID: String, movesRecords: Bool = false) throws
-        -> ClientIdentity
-    {
+    package func clientIdentity(
+        defaultID: String, at brokers: String, movesRecords: Bool = false
+    ) throws -> ClientIdentity {
         let id: String = self["client.id"] ?? defaultID
-        let (login, tokens) = try read { try $0.identity() }
+        let (login, token) = try read { try $0.identity(at: brokers) }
         return ClientIdentity(
             id: movesRecords ? id : ClientRoute(of: id).name, software: Version.software,
-            version: Version.number, login: login, token: tokens?.forClient)
+            version: Version.number, login: login, token: token)
     }
 
-    /// How the client logs in, and where it gets its tokens if the mechanism needs them.
-    func identity() throws(Failure) -> (login: SaslCredentials?, tokens: ClientTokens?) {
+    /// How the client logs in to these brokers, and where it gets its tokens if the mechanism needs them.
+    func identity(at brokers: String) throws(Failure)
+        -> (login: SaslCredentials?, token: ClientIdentity.Token?)
+    {
         let login = try login()
         guard login?.mechanism == .oauthBearer else { return (login, nil) }
-        let source = try tokenSource(loginModule())
-        return (SaslCredentials(token: "", extensions: source.extensions), ClientTokens(source))
+        let entry: JaasEntry? = try loginModule()
+        if usesIam(entry) { return (login, try iamTokens(entry, for: brokers)) }
+        let source = try tokenSource(entry)
+        return (
+            SaslCredentials(token: "", extensions: source.extensions),
+            ClientTokens(source).forClient
+        )
     }
 
     /// How to log in, in the properties of Kafka or librdkafka; nil if the listener requires no authentication.
@@ -73,12 +80,21 @@ extension ClientProperties {
     /// The `Authorization` header with which this client logs in to a broker's admin listener.
     package func authorization() throws(Failure) -> String? {
         if let password = try basicCredentials() { return password.header }
-        guard let tokens = try identity().tokens else { return nil }
+        guard let tokens = try sharedTokens() else { return nil }
         do throws(WebError) {
             return "Bearer \(try tokens.token())"
         } catch {
             throw Failure("there is no token to log in with: \(error.reason)")
         }
+    }
+
+    /// The tokens for the brokers, if their HTTP listeners may get them too.
+    ///
+    /// A token for Amazon MSK opens all clusters of its identity, so it is shown only to brokers.
+    func sharedTokens() throws(Failure) -> ClientTokens? {
+        guard try login()?.mechanism == .oauthBearer else { return nil }
+        let entry: JaasEntry? = try loginModule()
+        return usesIam(entry) ? nil : ClientTokens(try tokenSource(entry))
     }
 
     /// The entry of `sasl.jaas.config`, if there is one.
@@ -91,21 +107,23 @@ extension ClientProperties {
         }
     }
 
+    /// The mechanism by Kafka's property or librdkafka's.
+    var mechanismName: String? { self["sasl.mechanism"] ?? self["sasl.mechanisms"] }
+
     private func mechanism(of entry: JaasEntry?) throws(Failure) -> SaslMechanism {
+        if usesIam(entry) { return .oauthBearer }
         let known = SaslMechanism.allCases
-        guard let name = self["sasl.mechanism"] ?? self["sasl.mechanisms"] else {
+        let advice: String =
+            "It takes \((known.map(\.rawValue) + [Self.iamMechanism]).joined(separator: ", "))."
+        guard let name = mechanismName else {
             let found = known.first { $0.loginModule == entry?.module }
             guard let found else {
-                throw Failure(
-                    "sasl.mechanism is not set",
-                    advice: "It takes \(known.map(\.rawValue).joined(separator: ", ")).")
+                throw Failure("sasl.mechanism is not set", advice: advice)
             }
             return found
         }
         guard let mechanism = SaslMechanism(rawValue: name.uppercased()) else {
-            throw Failure(
-                "sasl.mechanism=\(name) is not supported",
-                advice: "It takes \(known.map(\.rawValue).joined(separator: ", ")).")
+            throw Failure("sasl.mechanism=\(name) is not supported", advice: advice)
         }
         return mechanism
     }

@@ -49,9 +49,8 @@ extension ClientProperties {
 
     /// The password or the tokens with which the client logs in at the brokers.
     private func brokersCredentials() throws(Failure) -> RegistryConnection.Login? {
-        let (login, tokens) = try identity()
-        if let tokens { return Self.login(with: tokens) }
-        guard login != nil, let header = try basicCredentials()?.header else { return nil }
+        if let tokens = try sharedTokens() { return Self.login(with: tokens) }
+        guard try login() != nil, let header = try basicCredentials()?.header else { return nil }
         return { header }
     }
 

@@ -18,7 +18,7 @@ struct ClusterAccess: Sendable {
 
     init(_ brokers: String, properties: ClientProperties, timeoutMs: Int32) throws {
         self.brokers = try BootstrapAddress.parse(brokers)
-        identity = try properties.clientIdentity(defaultID: "strom-mirror")
+        identity = try properties.clientIdentity(defaultID: "strom-mirror", at: brokers)
         security = try properties.read { try $0.security() }
         self.timeoutMs = timeoutMs
         source.brokers = brokers

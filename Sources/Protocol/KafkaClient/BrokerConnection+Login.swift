@@ -1,6 +1,7 @@
 import KafkaMessages
 import KafkaProtocol
 import Kerberos
+import Scheduling
 import Security
 import Syscalls
 
@@ -23,11 +24,7 @@ extension BrokerConnection {
         while let token = next {
             let request: SaslAuthenticateRequest = .init(authBytes: token)
             let answer = try ask(request)
-            guard answer.errorCode == 0 else {
-                throw .loginFailed(
-                    address: address.description,
-                    reason: answer.errorMessage ?? "\(ErrorCode(rawValue: answer.errorCode))")
-            }
+            guard answer.errorCode == 0 else { throw refusal(answer) }
             if 1..<1 << 40 ~= answer.sessionLifetimeMs {
                 renewal = Instant.now().advanced(byMilliseconds: answer.sessionLifetimeMs / 5 * 4)
             }
@@ -39,6 +36,18 @@ extension BrokerConnection {
                     reason: "the broker is not trusted: \(error.reason)")
             }
         }
+    }
+
+    /// The error for a refused login.
+    ///
+    /// Amazon MSK limits the rate of logins, and advises to try again after a second; this waits for it.
+    private func refusal(_ answer: SaslAuthenticateResponse) -> ClientError {
+        let reason: String = answer.errorMessage ?? "\(ErrorCode(rawValue: answer.errorCode))"
+        guard reason.hasSuffix("Too many connects") else {
+            return .loginFailed(address: address.description, reason: reason)
+        }
+        Thread.sleep(milliseconds: 1000)
+        return .connectionLost(address: address.description, reason: reason)
     }
 
     private func begin(_ login: SaslCredentials) throws(ClientError) -> SaslClient {

@@ -1,3 +1,4 @@
+import CloudCredentials
 package import Syscalls
 
 /// A store of objects for tiered storage and the lake: a folder, or a bucket with S3's API.
@@ -157,6 +158,13 @@ package enum ObjectStoreError: Error, Equatable {
     case unavailable(String)
     /// The call cannot succeed before an operator acts, for example on credentials, the bucket or permissions.
     case refused(String)
+
+    init(_ error: CloudError) {
+        switch error {
+        case .unavailable(let reason): self = .unavailable(reason)
+        case .refused(let reason): self = .refused(reason)
+        }
+    }
 
     /// Whether the object is gone or damaged, while the store works.
     package var isLoss: Bool {

@@ -1,3 +1,4 @@
+import CloudCredentials
 package import Configuration
 import HttpClient
 import Syscalls
@@ -51,8 +52,7 @@ package enum ObjectStores {
         _ name: String, _ prefix: String, _ configuration: TierConfiguration,
         _ environment: [String: String]
     ) throws(SettingError) -> S3Store {
-        let profiles = AwsProfiles(environment)
-        let profile = profiles.read()[
+        let profile = AwsProfiles(environment).read()[
             configuration.profile ?? environment["AWS_PROFILE"] ?? "default"]
         let given: String? =
             configuration.region ?? environment["AWS_REGION"] ?? environment["AWS_DEFAULT_REGION"]
@@ -62,9 +62,7 @@ package enum ObjectStores {
             authorities: configuration.authorities ?? environment["AWS_CA_BUNDLE"]
                 ?? profile?["ca_bundle"])
         let credentials = try CredentialSource.find(
-            CredentialSource.Dependencies(
-                configuration: configuration, environment: environment, profiles: profiles,
-                http: http, region: region))
+            configuration, environment, http, region: region)
         let found = try endpoint(environment, profile)
         let bucket = S3Bucket(
             name: name, prefix: prefix, endpoint: configuration.endpoint ?? found,

@@ -1,3 +1,4 @@
+import CloudCredentials
 import Configuration
 import Syscalls
 import Testing
@@ -42,6 +43,14 @@ import Testing
         }
         #expect(throws: SettingError.self) {
             try ObjectStores.open(TierConfiguration("file:///proc/none"), environment: [:])
+        }
+    }
+
+    @Test func `a setting's metadata service goes before the variables`() throws {
+        let client = try open(keys) { $0.metadataEndpoint = "http://127.0.0.1:1" }.client
+        guard case .instance = client.credentials.source else {
+            Issue.record("the keys are those of \(client.credentials.source)")
+            return
         }
     }
 

@@ -1,6 +1,8 @@
 import ObjectStorage
 import Testing
 
+@testable import HttpFixtures
+
 @Suite struct RecheckingStoreTests {
     /// A bucket with the object `a`, whose gateway answers these requests with its own 404.
     private func store(denying numbers: ClosedRange<Int>) throws -> RecheckingStore {

@@ -1,6 +1,8 @@
+import CloudCredentials
 import HttpClient
 import Syscalls
 
+@testable import HttpFixtures
 @testable import ObjectStorage
 
 /// A server that keeps one bucket in memory, as S3 does.

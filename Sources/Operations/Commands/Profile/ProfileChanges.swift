@@ -85,7 +85,9 @@ struct ProfileChanges: ParsableArguments {
         try Self.checkAddresses(in: values.filter { !ConfigProviders.mayRefer($1) })
         let logsIn = user != nil || password.passwordFile != nil
         if logsIn { try addPassword(to: &values, isGiven: new["sasl.password"] != nil) }
-        try protect(&values, withLogin: logsIn || mechanism != nil, withTLS: tls || ca != nil)
+        let usesTLS: Bool =
+            tls || ca != nil || mechanism?.uppercased() == ClientProperties.iamMechanism
+        try protect(&values, withLogin: logsIn || mechanism != nil, withTLS: usesTLS)
         for name in new.keys.sorted() {
             let isUnknown = !Self.known.contains { name.hasPrefix($0) }
             if let meant = nearest(to: name, among: Self.essential), meant != name {
@@ -104,7 +106,8 @@ struct ProfileChanges: ParsableArguments {
         let properties = profile.properties
         do throws(Failure) {
             _ = try properties.security()
-            let hasLogin = try properties.identity().login != nil
+            let brokers: String = properties["bootstrap.servers"] ?? "localhost:9092"
+            let hasLogin = try properties.identity(at: brokers).login != nil
             guard !hasLogin, properties["sasl.username"] ?? properties["sasl.jaas.config"] != nil
             else { return }
             Notice.print(

@@ -40,6 +40,12 @@ extension Failure {
         where ["Kerberos", "mechanism GSSAPI", "keytab"].contains(where: { reason.contains($0) }):
             "In the file of --command-config, sasl.kerberos.keytab, sasl.kerberos.principal and "
                 + "sasl.kerberos.service.name say how to log in. KRB5_TRACE=/dev/stderr shows each step."
+        case .loginFailed(_, let reason) where reason.contains("keys for IAM"):
+            "Check the credentials for AWS, and the options of sasl.jaas.config in the file of --command-config."
+        // This is how Amazon MSK words it.
+        case .loginFailed(_, let reason) where reason.contains("]: Access denied"):
+            "Check that the credentials for AWS are valid, and that their policy allows "
+                + "kafka-cluster:Connect on this cluster."
         case .loginFailed:
             "In the file of --command-config, security.protocol, sasl.mechanism, sasl.username and "
                 + "sasl.password say how to log in."

@@ -1,3 +1,4 @@
+import CloudCredentials
 package import Configuration
 import Encoding
 import HttpClient
@@ -53,19 +54,21 @@ package struct KeyVendor: Sendable {
         }
         var attempts: Attempts = Attempts()
         while true {
-            do {
+            do throws(CloudError) {
                 let found: Keys = try keys(to: url, for: user, until: end, at: .now())
                 client.noteSuccess(after: attempts)
                 return found
             } catch {
-                guard case .unavailable(let problem) = error, .now() < deadline else { throw error }
+                guard case .unavailable(let problem) = error, .now() < deadline else {
+                    throw ObjectStoreError(error)
+                }
                 try client.backOff(&attempts, problem, nil)
             }
         }
     }
 
     private func keys(to url: String, for user: String, until end: Timestamp?, at now: Timestamp)
-        throws(ObjectStoreError) -> Keys
+        throws(CloudError) -> Keys
     {
         let prefix = String(url.dropFirst("s3://\(client.bucket.name)/".count))
         precondition(prefix.hasSuffix("/"), "keys would also open the folder's neighbours")
@@ -86,7 +89,7 @@ package struct KeyVendor: Sendable {
     }
 
     private func assumed(for prefix: String, by user: String, seconds: Int64, at now: Timestamp)
-        throws(ObjectStoreError) -> Keys
+        throws(CloudError) -> Keys
     {
         let url: String =
             role.endpoint ?? Environment.value(of: "AWS_ENDPOINT_URL_STS") ?? otherServer
@@ -144,7 +147,7 @@ package struct KeyVendor: Sendable {
 
     // MARK: Google Cloud Storage
 
-    private func downscoped(to prefix: String, at now: Timestamp) throws(ObjectStoreError) -> Keys {
+    private func downscoped(to prefix: String, at now: Timestamp) throws(CloudError) -> Keys {
         // The new token ends with this one, which must therefore be fresh.
         var source: CredentialSource = client.credentials.source
         if case .googleAccount(var account) = source {

@@ -1,3 +1,4 @@
+import CloudCredentials
 import HttpClient
 
 /// Uploads a large object in parts, of which one lies in memory at a time.

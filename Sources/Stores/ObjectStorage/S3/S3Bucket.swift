@@ -1,3 +1,4 @@
+import CloudCredentials
 import Configuration
 import Encoding
 

@@ -1,5 +1,6 @@
 import Bytes
 import COpenSSL
+import CloudCredentials
 import Configuration
 import Encoding
 import HttpClient
@@ -210,7 +211,7 @@ final class S3Client: Sendable {
         if request.method == "PUT", state.withLock({ $0.needsMD5 }), let md5 = md5(request.body) {
             headers.append((name: "content-md5", value: Base64.text(md5)))
         }
-        let keys = try credentials.current()
+        let keys: Credentials = try currentKeys()
         if let token = keys.accessToken {
             headers.append((name: "authorization", value: "Bearer \(token)"))
             if request.method == "PUT" {
@@ -234,7 +235,20 @@ final class S3Client: Sendable {
             headers: headers, body: request.body, room: request.room)
         signed.maxMilliseconds = limitMs
         signed.isLengthy = request.isLengthy
-        return try http.exchange(signed)
+        do throws(CloudError) {
+            return try http.exchange(signed)
+        } catch {
+            throw ObjectStoreError(error)
+        }
+    }
+
+    /// The keys for a request; it may ask a server for them.
+    func currentKeys() throws(ObjectStoreError) -> Credentials {
+        do throws(CloudError) {
+            return try credentials.current()
+        } catch {
+            throw ObjectStoreError(error)
+        }
     }
 
     /// Waits before the next attempt, or gives up.
@@ -270,17 +284,5 @@ final class S3Client: Sendable {
     private static func checksum(_ body: [UInt8]) -> String {
         let sum = CRC32C.checksum(unsafe body.span.bytes)
         return "crc32c=" + Base64.text([24, 16, 8, 0].map { UInt8(truncatingIfNeeded: sum >> $0) })
-    }
-}
-
-extension HttpClient {
-    /// Sends a request, and converts a failure to an `ObjectStoreError`.
-    func exchange(_ request: HttpRequest) throws(ObjectStoreError) -> HttpReply {
-        do throws(HttpFailure) {
-            return try perform(request)
-        } catch {
-            guard case .unreachable = error else { throw .refused(error.reason) }
-            throw .unavailable(error.reason)
-        }
     }
 }

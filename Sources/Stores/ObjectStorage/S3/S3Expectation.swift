@@ -1,3 +1,4 @@
+import CloudCredentials
 import HttpClient
 
 /// What a response must contain to count as a success.

@@ -1,3 +1,4 @@
+import CloudCredentials
 import HttpClient
 import Syscalls
 import Telemetry

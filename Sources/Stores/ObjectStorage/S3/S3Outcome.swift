@@ -1,3 +1,4 @@
+import CloudCredentials
 import HttpClient
 import Syscalls
 import Telemetry
@@ -62,22 +63,9 @@ enum S3Outcome: Equatable {
         "InvalidAccessKeyId",
     ]
 
-    /// Errors with a status of 4xx that are not the request's fault.
-    private static let retriableCodes: Set = [
-        "RequestTimeout", "RequestTimeoutException", "BadDigest", "XAmzContentSHA256Mismatch",
-        "IncompleteBody", "OperationAborted", "PriorRequestNotComplete", "CrcMismatch",
-        "SlowDown", "RequestLimitExceeded", "BandwidthLimitExceeded", "LimitExceededException",
-    ]
-
     private static func mayPass(_ status: Int, _ code: String) -> Bool {
         status == 408 || status == 425 || status == 429 || (status >= 500 && status != 501)
-            || isRetriable(code)
-    }
-
-    /// Whether an error code of Amazon's services says that the same request may succeed later.
-    static func isRetriable(_ code: String) -> Bool {
-        retriableCodes.contains(code) || code.contains("Throttl")
-            || code.hasPrefix("TooManyRequests")
+            || AmazonErrors.isRetriable(code)
     }
 
     /// The region of the bucket, if the server refuses the request because of it.

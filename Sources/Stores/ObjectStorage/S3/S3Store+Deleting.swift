@@ -1,3 +1,4 @@
+import CloudCredentials
 import Encoding
 import HttpClient
 import Scheduling

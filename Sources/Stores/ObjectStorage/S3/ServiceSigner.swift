@@ -1,3 +1,4 @@
+import CloudCredentials
 import Configuration
 import Encoding
 package import HttpClient
@@ -6,14 +7,14 @@ import Syscalls
 
 /// Signs requests to another service of Amazon with the keys of a bucket.
 package struct ServiceSigner: Sendable {
-    private let credentials: CredentialCache
+    private let client: S3Client
     private let service: String
     private let region: String
 
     /// Nil if the store is no bucket.
     package init?(keysOf store: any ObjectStore, service: String, region: String) {
         guard let bucket = store as? S3Store else { return nil }
-        credentials = bucket.client.credentials
+        client = bucket.client
         self.service = service
         self.region = region
     }
@@ -30,7 +31,7 @@ package struct ServiceSigner: Sendable {
             let value = field.dropFirst(name.count + 1)
             query.append((String(name).percentDecoded, String(value).percentDecoded))
         }
-        let keys = try credentials.current()
+        let keys = try client.currentKeys()
         // All services but S3 sign a path that is encoded twice.
         request.headers = Signature(credentials: keys, region: region, service: service).headers(
             request.method, host: address.authority, path: encodedPath(String(path)), query: query,
@@ -39,5 +40,5 @@ package struct ServiceSigner: Sendable {
     }
 
     /// Has the next request ask for new keys, because the service may have refused these.
-    package func doubtKeys() { credentials.doubt() }
+    package func doubtKeys() { client.credentials.doubt() }
 }

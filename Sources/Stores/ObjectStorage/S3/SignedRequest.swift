@@ -1,3 +1,4 @@
+import CloudCredentials
 import Security
 
 /// A request without a body that a client of S3 has signed, as a server sees it.

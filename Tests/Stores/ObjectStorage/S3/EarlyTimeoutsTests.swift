@@ -1,5 +1,6 @@
 import Testing
 
+@testable import HttpFixtures
 @testable import ObjectStorage
 
 @Suite struct EarlyTimeoutsTests {

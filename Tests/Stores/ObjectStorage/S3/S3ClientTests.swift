@@ -3,6 +3,7 @@ import Syscalls
 import Telemetry
 import Testing
 
+@testable import HttpFixtures
 @testable import ObjectStorage
 
 @Suite struct S3ClientTests {

@@ -2,6 +2,7 @@ import HttpClient
 import Syscalls
 import Testing
 
+@testable import HttpFixtures
 @testable import ObjectStorage
 
 @Suite struct S3ExpectationTests {

@@ -1,6 +1,7 @@
 import Syscalls
 import Testing
 
+@testable import HttpFixtures
 @testable import ObjectStorage
 
 @Suite struct S3ListingTests {

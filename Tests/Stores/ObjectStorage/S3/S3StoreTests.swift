@@ -2,6 +2,7 @@ import Syscalls
 import Telemetry
 import Testing
 
+@testable import HttpFixtures
 @testable import ObjectStorage
 
 @Suite struct S3StoreTests {

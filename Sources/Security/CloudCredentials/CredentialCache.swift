@@ -1,12 +1,12 @@
-import Syscalls
+package import Syscalls
 
-/// Caches the credentials of a store, and renews them before they expire.
+/// Caches the credentials for a service, and renews them before they expire.
 ///
 /// One caller renews them, outside the lock, while the others continue with the old ones. If the
 /// renewal fails, the old credentials are used for as long as they are valid. Amazon accepts keys beyond their expiry
-/// while the service that renews them is down. So those are used until the store refuses them, as botocore does.
-final class CredentialCache: Sendable {
-    let source: CredentialSource
+/// while the service that renews them is down. So those are used until the server refuses them, as botocore does.
+package final class CredentialCache: Sendable {
+    package let source: CredentialSource
     private let state = Lock(State())
 
     private struct State {
@@ -26,14 +26,14 @@ final class CredentialCache: Sendable {
     /// The time between attempts to renew keys that can still be used.
     private static let pauseMs: Int64 = 30_000
 
-    init(_ source: CredentialSource) {
+    package init(_ source: CredentialSource) {
         self.source = source
     }
 
     /// Returns the best keys that there are.
     ///
     /// It may ask a server for them.
-    func current(at now: Timestamp = .now()) throws(ObjectStoreError) -> Credentials {
+    package func current(at now: Timestamp = .now()) throws(CloudError) -> Credentials {
         let next: Timestamp = Timestamp(rawValue: now.rawValue + Self.pauseMs)
         let usable = state.withLock { state -> Credentials? in
             if now < state.renewal, let usable = state.usable(at: now) { return usable }
@@ -41,7 +41,7 @@ final class CredentialCache: Sendable {
             return nil
         }
         if let usable { return usable }
-        do throws(ObjectStoreError) {
+        do throws(CloudError) {
             let fresh = try source.fetch(at: now)
             let end: Int64 = fresh.expiry?.rawValue ?? .max
             state.withLock {
@@ -62,12 +62,12 @@ final class CredentialCache: Sendable {
     }
 
     /// Forgets keys that the server refuses, so that the next request asks for new ones.
-    func forget() {
+    package func forget() {
         state.withLock { $0.held = nil }
     }
 
     /// Has the next request ask for new keys, but keeps these for the case that there are none.
-    func doubt() {
+    package func doubt() {
         state.withLock { $0.renewal = Timestamp(rawValue: 0) }
     }
 }

@@ -1,7 +1,7 @@
-import Syscalls
+package import Syscalls
 
 /// Where keys come from.
-indirect enum CredentialSource: Sendable {
+package indirect enum CredentialSource: Sendable {
     case given(Credentials)
     /// A profile in Amazon's files, which are read again when the server refuses the keys.
     case profile(AwsProfiles, String)
@@ -22,7 +22,7 @@ indirect enum CredentialSource: Sendable {
     /// Whether keys are used beyond their expiry after a renewal has failed, or has given expired ones without an error.
     ///
     /// A token service that refuses a role is not down.
-    func extendsKeys(after error: ObjectStoreError?) -> Bool {
+    func extendsKeys(after error: CloudError?) -> Bool {
         switch self {
         case .instance, .container: true
         case .webIdentity, .role: if case .refused = error { false } else { true }
@@ -31,7 +31,7 @@ indirect enum CredentialSource: Sendable {
     }
 
     /// Returns new keys.
-    func fetch(at now: Timestamp) throws(ObjectStoreError) -> Credentials {
+    package func fetch(at now: Timestamp) throws(CloudError) -> Credentials {
         switch self {
         case .given(let credentials): return credentials
         case .profile(let profiles, let name):

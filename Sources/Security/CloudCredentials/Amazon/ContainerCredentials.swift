@@ -4,7 +4,7 @@ import HttpClient
 import Syscalls
 
 /// The agent from which a container gets the keys of its role: in ECS, Fargate and EKS Pod Identity.
-struct ContainerCredentials: Sendable {
+package struct ContainerCredentials: Sendable {
     private let http: HttpClient
     let address: ResourceAddress
     private let givenToken: String?
@@ -16,7 +16,7 @@ struct ContainerCredentials: Sendable {
     private static let agents = [taskAgent, "169.254.170.23", "fd00:ec2::23", "localhost"]
 
     /// Reads the variables that the container was started with; nil if they name no agent.
-    init?(_ environment: [String: String], http: HttpClient) throws(SettingError) {
+    init?(_ environment: [String: String], http: HttpClient) throws(CloudError) {
         let relative = "AWS_CONTAINER_CREDENTIALS_RELATIVE_URI"
         let full = "AWS_CONTAINER_CREDENTIALS_FULL_URI"
         let path = environment[relative]
@@ -24,11 +24,10 @@ struct ContainerCredentials: Sendable {
             return nil
         }
         guard let address = ResourceAddress(url), Self.mayAsk(address) else {
-            throw .conflict(
-                ["strom.tier"],
+            throw .refused(
                 path == nil
-                    ? "strom.tier: \(full) must be a URL of https, or of http with a loopback address or that of Amazon's agent"
-                    : "strom.tier: \(relative) must be a path")
+                    ? "\(full) must be a URL of https, or of http with a loopback address or that of Amazon's agent"
+                    : "\(relative) must be a path")
         }
         self.http = http
         self.address = address
@@ -42,7 +41,7 @@ struct ContainerCredentials: Sendable {
     }
 
     /// Asks for the keys of the container's role.
-    func credentials() throws(ObjectStoreError) -> Credentials {
+    func credentials() throws(CloudError) -> Credentials {
         var request = HttpRequest(
             method: "GET", url: address.url, ignoresProxy: address.scheme == .http)
         var proof = givenToken

@@ -1,6 +1,6 @@
 import Testing
 
-@testable import ObjectStorage
+@testable import CloudCredentials
 
 @Suite struct CredentialsTests {
     @Test func `no text shows a secret`() {

@@ -1,6 +1,6 @@
 import Testing
 
-@testable import ObjectStorage
+@testable import CloudCredentials
 
 @Suite struct XmlTextTests {
     @Test func `elements are found and their entities decoded`() {

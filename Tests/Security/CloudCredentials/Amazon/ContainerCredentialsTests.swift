@@ -2,7 +2,8 @@ import Configuration
 import HttpClient
 import Testing
 
-@testable import ObjectStorage
+@testable import CloudCredentials
+@testable import HttpFixtures
 
 /// Reading the variables asks no server.
 ///
@@ -33,14 +34,14 @@ import Testing
             [full: "http://agent.invalid/keys"], [full: "http://127.0.0.1@agent.invalid/"],
             [full: "file:///keys"], [relative: ".agent.invalid/"], [relative: "@agent.invalid/"],
         ] {
-            #expect(throws: SettingError.self) { try agent(environment) }
+            #expect(throws: CloudError.self) { try agent(environment) }
         }
     }
 
     @Test func `an error does not show the secret path`() throws {
         let server = try ScriptedServer { _ in .text(400, #"{"message":"no such task"}"#) }
         let found = try #require(try agent([full: server.url + "/secret"]))
-        let error = #expect(throws: ObjectStoreError.self) { try found.credentials() }
+        let error = #expect(throws: CloudError.self) { try found.credentials() }
         #expect(error?.reason.hasSuffix("it answers 400: no such task") == true)
         #expect(error?.reason.contains("secret") == false)
     }

@@ -2,7 +2,7 @@ import Syscalls
 import Telemetry
 import Testing
 
-@testable import ObjectStorage
+@testable import CloudCredentials
 
 @Suite struct CredentialProcessTests {
     @Test func `a program prints keys with their end`() throws {
@@ -18,7 +18,7 @@ import Testing
         (#"echo '{"Version":2,"AccessKeyId":"a","SecretAccessKey":"hidden"}'"#, "Version 1"),
     ])
     func `a failure names the profile, and shows no output`(command: String, words: String) {
-        let error = #expect(throws: ObjectStoreError.self) {
+        let error = #expect(throws: CloudError.self) {
             try CredentialProcess(command: command, profile: "work").credentials()
         }
         let reason = error?.reason ?? ""

@@ -2,7 +2,7 @@ import Syscalls
 import Telemetry
 import Testing
 
-@testable import ObjectStorage
+@testable import CloudCredentials
 
 @Suite struct SignatureTests {
     /// The examples of Amazon's documentation ("Authenticating Requests: Using the Authorization Header").

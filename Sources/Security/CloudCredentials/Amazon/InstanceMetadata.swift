@@ -1,15 +1,20 @@
 import Encoding
-import HttpClient
+package import HttpClient
 
 /// The service from which a machine in Amazon's cloud gets the keys of its role (IMDSv2).
 ///
 /// Its address is always given by the operator: there is no default, so nobody asks it by accident.
-struct InstanceMetadata: Sendable {
+package struct InstanceMetadata: Sendable {
     let http: HttpClient
     let endpoint: String
 
+    package init(http: HttpClient, endpoint: String) {
+        self.http = http
+        self.endpoint = endpoint
+    }
+
     /// Asks for the keys of the machine's role.
-    func credentials() throws(ObjectStoreError) -> Credentials {
+    func credentials() throws(CloudError) -> Credentials {
         let lifetime = (name: "x-aws-ec2-metadata-token-ttl-seconds", value: "300")
         let token = try ask("PUT", "api/token", lifetime)
         let proof = (name: "x-aws-ec2-metadata-token", value: token)
@@ -24,7 +29,7 @@ struct InstanceMetadata: Sendable {
 
     private func ask(
         _ method: String, _ path: String, _ header: (name: String, value: String)
-    ) throws(ObjectStoreError) -> String {
+    ) throws(CloudError) -> String {
         let request = HttpRequest(
             method: method, url: "\(endpoint)/latest/\(path)", headers: [header], ignoresProxy: true
         )

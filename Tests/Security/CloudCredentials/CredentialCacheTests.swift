@@ -5,7 +5,8 @@ import Syscalls
 import Telemetry
 import Testing
 
-@testable import ObjectStorage
+@testable import CloudCredentials
+@testable import HttpFixtures
 
 /// All servers are scripted ones on this machine: no test asks a real service for keys.
 @Suite struct CredentialCacheTests {
@@ -23,15 +24,16 @@ import Testing
         Timestamp(rawValue: start.rawValue + minutes * 60_000)
     }
 
-    private func source(
-        _ environment: [String: String], _ change: (inout TierConfiguration) -> Void = { _ in }
-    ) throws -> CredentialSource {
-        var configuration = try TierConfiguration("s3://bkt")
-        change(&configuration)
-        return try CredentialSource.find(
-            CredentialSource.Dependencies(
-                configuration: configuration, environment: environment,
-                profiles: AwsProfiles(environment), http: HttpClient(), region: "us-east-1"))
+    private func source(_ environment: [String: String], profile: String? = nil) throws
+        -> CredentialSource
+    {
+        try #require(try find(environment, profile: profile))
+    }
+
+    private func find(_ environment: [String: String], profile: String? = nil) throws
+        -> CredentialSource?
+    {
+        try AwsChain(environment, http: HttpClient(), region: "us-east-1").find(profile: profile)
     }
 
     @Test func `keys of a web identity are renewed before they expire`() throws {
@@ -87,7 +89,7 @@ import Testing
         #expect(server.requests.count == 4)
         next.withLock { $0 = .error(403, "AccessDenied") }
         for _ in 0..<2 {
-            #expect(throws: ObjectStoreError.self) { try cache.current(at: after(minutes: 602)) }
+            #expect(throws: CloudError.self) { try cache.current(at: after(minutes: 602)) }
         }
     }
 
@@ -108,12 +110,12 @@ import Testing
             """
         try FileSystem.replace(path, with: Array(text.utf8))
         let environment = ["AWS_CONFIG_FILE": path, "AWS_ENDPOINT_URL_STS": server.url]
-        let keys = try source(environment) { $0.profile = "work" }.fetch(at: start)
+        let keys = try source(environment, profile: "work").fetch(at: start)
         #expect(keys.accessKey == "role")
         #expect(keys.token == "t")
     }
 
-    @Test func `the machine's role is asked for only at the address that a setting has`() throws {
+    @Test func `the machine's role is asked for only at an address that is given`() throws {
         let server = try ScriptedServer { request in
             if request.method == "PUT" { return .text(200, "session") }
             guard request.headers["x-aws-ec2-metadata-token"] == "session" else {
@@ -125,11 +127,14 @@ import Testing
                 #"{"Code" : "Success", "AccessKeyId" : "m", "SecretAccessKey" : "a\/b", "Token" : "t","Expiration" : "2026-12-22T18:00:00Z"}"#
             )
         }
-        let keys = try source([:]) { $0.metadataEndpoint = server.url }.fetch(at: start)
+        var environment = [AwsChain.metadataVariable: server.url + "/"]
+        let keys = try source(environment).fetch(at: start)
         #expect(keys.accessKey == "m")
         #expect(keys.secretKey == "a/b")
         #expect(keys.token == "t")
         #expect(keys.expiry == Timestamp(iso8601: "2026-12-22T18:00:00Z"))
-        #expect(throws: SettingError.self) { try source([:]) }
+        #expect(try find([:]) == nil)
+        environment["AWS_EC2_METADATA_DISABLED"] = "true"
+        #expect(try find(environment) == nil)
     }
 }

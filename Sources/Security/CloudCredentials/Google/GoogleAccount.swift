@@ -1,26 +1,31 @@
 import COpenSSL
 import Encoding
-import HttpClient
+package import HttpClient
 import Syscalls
 
 /// A JSON file of Google's, with the key of a service account (AIP-4112) or the settings of workload identity
 /// federation (AIP-4117).
 ///
 /// It is read for each token, so it can be replaced. The addresses of the servers are always those in the file.
-struct GoogleAccount: Sendable {
+package struct GoogleAccount: Sendable {
     let http: HttpClient
     let path: String
     /// What its tokens are good for.
-    var scope: String = Self.storageScope
+    package var scope: String = Self.storageScope
 
     private static let storageScope = "https://www.googleapis.com/auth/devstorage.read_write"
     /// The scope that a token needs to impersonate a service account, or to be downscoped.
-    static let platformScope = "https://www.googleapis.com/auth/cloud-platform"
+    package static let platformScope = "https://www.googleapis.com/auth/cloud-platform"
+
+    package init(http: HttpClient, path: String) {
+        self.http = http
+        self.path = path
+    }
 
     /// Throws if the file cannot be used.
     ///
     /// No server is asked.
-    func check() throws(ObjectStoreError) {
+    package func check() throws(CloudError) {
         let file = try read()
         if file["type"]?.string == "service_account" {
             _ = try signedRequest(file, at: .now())
@@ -30,7 +35,7 @@ struct GoogleAccount: Sendable {
     }
 
     /// Asks for an access token.
-    func credentials(at now: Timestamp) throws(ObjectStoreError) -> Credentials {
+    func credentials(at now: Timestamp) throws(CloudError) -> Credentials {
         let file = try read()
         guard file["type"]?.string != "service_account" else {
             return try http.requestAccessToken(try signedRequest(file, at: now), at: now)
@@ -48,7 +53,7 @@ struct GoogleAccount: Sendable {
             at: now)
     }
 
-    private func read() throws(ObjectStoreError) -> JSON {
+    private func read() throws(CloudError) -> JSON {
         let bytes: [UInt8]
         do throws(Errno) {
             bytes = try FileSystem.contents(of: path)
@@ -62,7 +67,7 @@ struct GoogleAccount: Sendable {
         return file
     }
 
-    private func text(_ name: String, in object: JSON?) throws(ObjectStoreError) -> String {
+    private func text(_ name: String, in object: JSON?) throws(CloudError) -> String {
         guard let text = object?[name]?.string else { throw .refused("\(path) has no \(name)") }
         return text
     }
@@ -72,7 +77,7 @@ struct GoogleAccount: Sendable {
     /// The request that proves that we have the account's private key (RFC 7523).
     private func signedRequest(
         _ file: JSON, at now: Timestamp
-    ) throws(ObjectStoreError) -> HttpRequest {
+    ) throws(CloudError) -> HttpRequest {
         let url = try text("token_uri", in: file)
         let seconds = now.rawValue / 1000
         let id = file["private_key_id"].map { [("kid", $0)] } ?? []
@@ -93,7 +98,7 @@ struct GoogleAccount: Sendable {
             ])
     }
 
-    private func sign(_ message: String, with key: String) throws(ObjectStoreError) -> [UInt8] {
+    private func sign(_ message: String, with key: String) throws(CloudError) -> [UInt8] {
         var problem: UnsafePointer<CChar>? = nil
         guard unsafe tls_load(&problem) != 0 else {
             let reason = unsafe problem.map { unsafe String(cString: $0) } ?? ""
@@ -110,7 +115,7 @@ struct GoogleAccount: Sendable {
     /// The request that trades the token of another identity provider for one of Google's (RFC 8693).
     private func exchangeRequest(
         _ file: JSON, subject: String
-    ) throws(ObjectStoreError) -> HttpRequest {
+    ) throws(CloudError) -> HttpRequest {
         let source = file["credential_source"]
         guard source?["environment_id"] == nil, (source?["file"] ?? source?["url"])?.string != nil
         else {
@@ -133,7 +138,7 @@ struct GoogleAccount: Sendable {
     }
 
     /// Gets the token of the other identity provider.
-    private func subject(_ file: JSON) throws(ObjectStoreError) -> String {
+    private func subject(_ file: JSON) throws(CloudError) -> String {
         let source = file["credential_source"]
         let answer: String
         if let path = source?["file"]?.string {

@@ -1,7 +1,7 @@
 import Syscalls
 import Testing
 
-@testable import ObjectStorage
+@testable import CloudCredentials
 
 @Suite struct AwsProfilesTests {
     @Test func `profiles are read from both files`() throws {

@@ -1,6 +1,6 @@
 import Testing
 
-@testable import ObjectStorage
+@testable import CloudCredentials
 
 @Suite struct AmazonHostsTests {
     /// A region of each partition, with the domain that botocore 1.45 resolves for S3 and for STS.

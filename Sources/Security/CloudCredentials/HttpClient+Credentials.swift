@@ -1,17 +1,27 @@
 import Configuration
 import Encoding
-import HttpClient
+package import HttpClient
 import Syscalls
 
 extension HttpClient {
+    /// Sends a request, and tells by the error whether a failure may pass.
+    package func exchange(_ request: HttpRequest) throws(CloudError) -> HttpReply {
+        do throws(HttpFailure) {
+            return try perform(request)
+        } catch {
+            guard case .unreachable = error else { throw .refused(error.reason) }
+            throw .unavailable(error.reason)
+        }
+    }
+
     /// Returns the body of the answer of a service that hands out credentials.
     ///
     /// `service` names it in errors, because the path of its URL may be a secret.
     func requestCredentials(
         _ request: HttpRequest, at service: String
-    ) throws(ObjectStoreError) -> [UInt8] {
+    ) throws(CloudError) -> [UInt8] {
         let reply: HttpReply
-        do throws(ObjectStoreError) {
+        do throws(CloudError) {
             reply = try exchange(request)
         } catch .unavailable(let problem) {
             throw .unavailable("\(service) gives no credentials: \(problem)")
@@ -31,7 +41,7 @@ extension HttpClient {
 
 extension HttpRequest {
     /// A POST of a form.
-    init(url: String, form: [(name: String, value: String)]) {
+    package init(url: String, form: [(name: String, value: String)]) {
         self.init(
             method: "POST", url: url,
             headers: [(name: "content-type", value: "application/x-www-form-urlencoded")],
@@ -42,7 +52,7 @@ extension HttpRequest {
 /// Reads a file with a token, without the blanks around it.
 ///
 /// Its owner replaces it from time to time, so it is read for each use.
-func token(inFile path: String) throws(ObjectStoreError) -> String {
+func token(inFile path: String) throws(CloudError) -> String {
     do throws(Errno) {
         return trimmed(String(decoding: try FileSystem.contents(of: path), as: UTF8.self))
     } catch {

@@ -1,12 +1,12 @@
-import Configuration
+package import Configuration
 import Encoding
-import HttpClient
+package import HttpClient
 import Security
-import Syscalls
+package import Syscalls
 import Telemetry
 
 /// Amazon's service that gives temporary keys for a role (STS).
-struct SecurityTokenService: Sendable {
+package struct SecurityTokenService: Sendable {
     let http: HttpClient
     /// Such as `https://sts.eu-central-1.amazonaws.com`.
     let endpoint: ResourceAddress
@@ -21,8 +21,21 @@ struct SecurityTokenService: Sendable {
     /// A policy in JSON that narrows the permissions of the role.
     var policy: String?
 
+    package init(
+        http: HttpClient, endpoint: ResourceAddress, region: String, role: String, session: String,
+        duration: String? = nil, policy: String? = nil
+    ) {
+        self.http = http
+        self.endpoint = endpoint
+        self.region = region
+        self.role = role
+        self.session = session
+        self.duration = duration
+        self.policy = policy
+    }
+
     /// Asks for keys with a web identity token.
-    func credentials(forToken token: String) throws(ObjectStoreError) -> Credentials {
+    func credentials(forToken token: String) throws(CloudError) -> Credentials {
         try ask(
             [
                 (name: "Action", value: "AssumeRoleWithWebIdentity"),
@@ -32,9 +45,9 @@ struct SecurityTokenService: Sendable {
     }
 
     /// Requests the role's temporary keys with AssumeRole, signed with the keys of `user`.
-    func credentials(
+    package func credentials(
         for user: Credentials, at now: Timestamp
-    ) throws(ObjectStoreError) -> Credentials {
+    ) throws(CloudError) -> Credentials {
         let signature = Signature(credentials: user, region: region, service: "sts")
         var parameters = [(name: "Action", value: "AssumeRole")]
         if let externalID { parameters.append((name: "ExternalId", value: externalID)) }
@@ -50,7 +63,7 @@ struct SecurityTokenService: Sendable {
     private func ask(
         _ parameters: [(name: String, value: String)],
         signed: ([UInt8]) -> [(name: String, value: String)]
-    ) throws(ObjectStoreError) -> Credentials {
+    ) throws(CloudError) -> Credentials {
         let form = [
             (name: "Version", value: "2011-06-15"), (name: "RoleArn", value: role),
             (name: "RoleSessionName", value: session),
@@ -68,7 +81,7 @@ struct SecurityTokenService: Sendable {
             let code: String = error["Code"] ?? ""
             let isBusy: Bool =
                 reply.status == 429 || code == "IDPCommunicationError"
-                || S3Outcome.isRetriable(code)
+                || AmazonErrors.isRetriable(code)
             throw 300..<500 ~= reply.status && !isBusy ? .refused(problem) : .unavailable(problem)
         }
         return Credentials(

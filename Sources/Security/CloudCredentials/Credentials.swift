@@ -1,24 +1,35 @@
 import Encoding
-import Syscalls
+package import Syscalls
 import Telemetry
 
-/// The credentials for an object store.
+/// The credentials for a service of Amazon or Google.
 ///
 /// Their description and their mirror omit all secrets.
-struct Credentials: Equatable, Sendable, CustomStringConvertible, CustomReflectable {
-    var accessKey: String
-    var secretKey: String
+package struct Credentials: Equatable, Sendable, CustomStringConvertible, CustomReflectable {
+    package var accessKey: String
+    package var secretKey: String
     /// The session token of temporary credentials.
-    var token: String?
+    package var token: String?
     /// When temporary keys end; nil if that is unknown or never.
-    var expiry: Timestamp?
+    package var expiry: Timestamp?
     /// Google's OAuth access token, which is sent instead of a signature; both keys are then empty.
-    var accessToken: String?
+    package var accessToken: String?
 
-    var description: String {
+    package init(
+        accessKey: String, secretKey: String, token: String? = nil, expiry: Timestamp? = nil,
+        accessToken: String? = nil
+    ) {
+        self.accessKey = accessKey
+        self.secretKey = secretKey
+        self.token = token
+        self.expiry = expiry
+        self.accessToken = accessToken
+    }
+
+    package var description: String {
         accessToken == nil ? "credentials of \(accessKey)" : "an access token"
     }
-    var customMirror: Mirror { Mirror(self, children: [:]) }
+    package var customMirror: Mirror { Mirror(self, children: [:]) }
 }
 
 extension Credentials {

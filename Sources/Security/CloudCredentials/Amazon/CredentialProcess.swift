@@ -4,13 +4,13 @@ import Syscalls
 /// A program that prints keys: the `credential_process` of a profile.
 ///
 /// No error repeats its command or its output, which may have secrets.
-struct CredentialProcess: Sendable {
+package struct CredentialProcess: Sendable {
     let command: String
     let profile: String
     var timeoutMs: Int32 = 60_000
 
     /// Runs the program.
-    func credentials() throws(ObjectStoreError) -> Credentials {
+    func credentials() throws(CloudError) -> Credentials {
         let name = "the credential_process of the profile \(profile)"
         let result: (exitCode: Int32, output: [UInt8])
         do throws(Shell.Failure) {

@@ -2,12 +2,12 @@ import Configuration
 import Syscalls
 
 /// The profiles in Amazon's two files, `~/.aws/credentials` and `~/.aws/config`.
-struct AwsProfiles: Sendable {
+package struct AwsProfiles: Sendable {
     let credentialsFile: String?
     let configFile: String?
 
     /// Finds the files as Amazon's tools do.
-    init(_ environment: [String: String]) {
+    package init(_ environment: [String: String]) {
         let home = environment["HOME"].map { "\($0)/.aws" }
         credentialsFile =
             environment["AWS_SHARED_CREDENTIALS_FILE"] ?? home.map { "\($0)/credentials" }
@@ -15,7 +15,7 @@ struct AwsProfiles: Sendable {
     }
 
     /// Reads both files; values in the credentials file override those in the config file.
-    func read() -> [String: AwsProfile] {
+    package func read() -> [String: AwsProfile] {
         var profiles: [String: AwsProfile] = [:]
         for (path, prefix) in [(configFile, "profile "), (credentialsFile, "")] {
             guard let path, let text = try? FileText.decode(FileSystem.contents(of: path)) else {
@@ -60,10 +60,11 @@ struct AwsProfiles: Sendable {
 }
 
 /// A named set of settings in Amazon's files.
-struct AwsProfile: Sendable {
+package struct AwsProfile: Sendable {
     var values: [String: String] = [:]
 
-    subscript(_ key: String) -> String? { values[key] }
+    /// The value of a setting, whose name is in small letters.
+    package subscript(_ key: String) -> String? { values[key] }
 
     /// Whether the profile says who the user is, also in a way that is not supported.
     var namesIdentity: Bool {

@@ -1,17 +1,17 @@
-/// The few parts of S3's XML that a client needs: no attributes, and no element inside one of the same name.
-struct XmlText {
+/// The few parts of Amazon's XML that a client needs: no attributes, and no element inside one of the same name.
+package struct XmlText {
     private let text: Substring
 
-    init(_ text: some StringProtocol) {
+    package init(_ text: some StringProtocol) {
         self.text = Substring(text)
     }
 
-    init(_ bytes: [UInt8]) {
+    package init(_ bytes: [UInt8]) {
         self.init(String(decoding: bytes, as: UTF8.self))
     }
 
     /// The name of the outermost element; nil unless the text has both its beginning and its end.
-    var root: String? {
+    package var root: String? {
         let tags = text.utf8.split(separator: UInt8(ascii: "<"), maxSplits: 4)
         let names = tags.map { $0.prefix { $0 > 0x20 && $0 != UInt8(ascii: ">") } }
         // Before it there may be blanks, `<?xml ...?>` and comments.
@@ -23,12 +23,12 @@ struct XmlText {
     }
 
     /// The content of the first element with this name.
-    subscript(_ name: String) -> String? {
+    package subscript(_ name: String) -> String? {
         elements(name).first { _ in true }.map { Self.decoded($0.text) }
     }
 
     /// All elements with this name, in their order.
-    func elements(_ name: String) -> some Sequence<XmlText> {
+    package func elements(_ name: String) -> some Sequence<XmlText> {
         sequence(state: text.utf8[...]) { rest in
             guard let start = Self.find("<\(name)>", in: rest) else { return nil }
             let inside = rest[start.upperBound...]
@@ -53,7 +53,7 @@ struct XmlText {
     }
 
     /// Returns text as the content of an element.
-    static func encoded(_ text: String) -> String {
+    package static func encoded(_ text: String) -> String {
         text.unicodeScalars.map {
             "&<>".unicodeScalars.contains($0) ? "&#\($0.value);" : String($0)
         }.joined()
