@@ -21,13 +21,13 @@ struct UsedSchemas: Equatable {
     }
 
     /// For each use a hash of all that its terms depend on, or ``missing``.
-    private(set) var meanings: [Use: Int64] = [:]
+    private(set) var fingerprints: [Use: Int64] = [:]
     private var missingKeys: Int = 0
     private var missingValues: Int = 0
     private(set) var hasKeys: Bool = false
     /// Whether a key was a string or a number in Connect's JSON, so that any text may be an identity.
     var hasWrappedKeys: Bool = false
-    /// The revision of the registry with which the meanings agree; it is not stored.
+    /// The revision of the registry with which the fingerprints agree; it is not stored.
     var revision: Int?
 
     static let missing: Int64 = 0
@@ -39,22 +39,23 @@ struct UsedSchemas: Equatable {
     /// How many schemas of the registry keys have named.
     var keySchemaCount: Int {
         Set(
-            meanings.filter { $0.part == .key && !$0.name.isEmpty && $1 != Self.missing }.keys.map(
-                \.name)
+            fingerprints.filter { $0.part == .key && !$0.name.isEmpty && $1 != Self.missing }.keys
+                .map(
+                    \.name)
         ).count
     }
 
     /// The frame that all keys with one have had; nil if there are several.
     var soleKeyFrame: [UInt8]? {
-        let names: Set<[UInt8]> = Set(meanings.keys.filter { $0.part == .key }.map(\.name))
+        let names: Set<[UInt8]> = Set(fingerprints.keys.filter { $0.part == .key }.map(\.name))
         return names.count == 1 ? names.first : nil
     }
 
-    mutating func note(_ meaning: Int64, of use: Use) {
-        let old = meanings.updateValue(meaning, forKey: use)
-        let change = (meaning == Self.missing ? 1 : 0) - (old == Self.missing ? 1 : 0)
+    mutating func note(_ fingerprint: Int64, of use: Use) {
+        let old = fingerprints.updateValue(fingerprint, forKey: use)
+        let change = (fingerprint == Self.missing ? 1 : 0) - (old == Self.missing ? 1 : 0)
         if use.part == .key { missingKeys += change } else { missingValues += change }
-        if use.part == .key, use.identifier != nil, meaning != Self.missing { hasKeys = true }
+        if use.part == .key, use.identifier != nil, fingerprint != Self.missing { hasKeys = true }
     }
 
     init(_ reader: inout ByteReader) {
@@ -71,11 +72,11 @@ struct UsedSchemas: Equatable {
 
     func append(to bytes: inout [UInt8]) {
         bytes.append(hasWrappedKeys ? 1 : 0)
-        bytes.append(number: Int64(meanings.count), bytes: 4)
-        for (use, meaning) in meanings {
+        bytes.append(number: Int64(fingerprints.count), bytes: 4)
+        for (use, fingerprint) in fingerprints {
             bytes += [use.part == .key ? 1 : 0, use.mustBelong ? 1 : 0, UInt8(use.name.count)]
             bytes += use.name
-            bytes.append(number: meaning)
+            bytes.append(number: fingerprint)
         }
     }
 }

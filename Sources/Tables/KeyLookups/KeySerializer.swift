@@ -91,22 +91,22 @@ package final class KeySerializer {
         let hasSchemas = hasSchemas || suspectsSchemas
         let bytes = Array(text.utf8)
         let json = (try? JSON.read(bytes, numbers: .exact)) ?? .string(text)
-        let likely = KeyConverter.likelyMeaning(of: Self.identity(of: json))
+        let guessed = KeyConverter.guessedLogicalKey(of: Self.identity(of: json))
         var keys: [WantedKey] = []
-        if likely != nil || json.members != nil {
-            var meanings: Set<[UInt8]> = []
+        if guessed != nil || json.members != nil {
+            var logicalKeys: Set<[UInt8]> = []
             for converter in try samples.inlineConverters(first) {
                 let stored = try Self.stored(json, by: converter)
-                guard let meaning = converter.meaning(of: Self.identity(of: stored ?? json)),
-                    meanings.insert(meaning).inserted
+                guard let logicalKey = converter.logicalKey(of: Self.identity(of: stored ?? json)),
+                    logicalKeys.insert(logicalKey).inserted
                 else { continue }
                 keys.append(
-                    WantedKey(stored.map { Array($0.text.utf8) } ?? bytes, identity: meaning))
+                    WantedKey(stored.map { Array($0.text.utf8) } ?? bytes, identity: logicalKey))
             }
-            if let likely, !meanings.contains(likely) {
-                keys.append(WantedKey(bytes, identity: likely))
+            if let guessed, !logicalKeys.contains(guessed) {
+                keys.append(WantedKey(bytes, identity: guessed))
             }
-            if likely != nil, !hasSchemas { keys += spellings(ofPlain: json) }
+            if guessed != nil, !hasSchemas { keys += spellings(ofPlain: json) }
             // A decimal in Base64 does not fit its own JSON Schema, so `encode` cannot write it.
             for version in hasSchemas ? try schemas().versions : [] where version.type == .json {
                 guard let id = version.registered.id else { continue }
@@ -116,30 +116,30 @@ package final class KeySerializer {
                 else { continue }
                 let key = try frame + (Self.stored(json, by: converter) ?? json).text.utf8
                 guard let identity = try schemas().keys.identity(of: key),
-                    let meaning = converter.meaning(of: identity)
+                    let logicalKey = converter.logicalKey(of: identity)
                 else { continue }
-                keys += [identity, meaning].map { WantedKey(key, identity: $0) }
+                keys += [identity, logicalKey].map { WantedKey(key, identity: $0) }
             }
         }
         if notation == .schema { return try keys + encode(json).get().dropFirst() }
         return hasSchemas ? try keys + keysWithSchema(text) : keys
     }
 
-    /// The index has no meaning of a key in plain JSON, so the times that its JSON Schema declares are tried in each spelling.
+    /// The index has no logical keys of plain JSON, so the times that its JSON Schema declares are tried in each spelling.
     private func spellings(ofPlain key: JSON) -> [WantedKey] {
         guard let newest = try? schemas().versions.first, newest.type == .json,
             case let converter = KeyConverter(newest.schema),
-            let meaning = converter.meaning(of: Self.identity(of: key))
+            let logicalKey = converter.logicalKey(of: Self.identity(of: key))
         else { return [] }
         return KeySpelling.all.compactMap { spelling in
             let other: JSON = .object(
                 (key.members ?? []).map { name, member in
                     let own: JSON = .object([(name, member)])
-                    let isTime: Bool = converter.meaning(of: Self.identity(of: own)) != nil
+                    let isTime: Bool = converter.logicalKey(of: Self.identity(of: own)) != nil
                     return (name, isTime ? member.spelled(as: nil, spelling) : member)
                 })
             let identity: [UInt8] = Self.identity(of: other)
-            return converter.meaning(of: identity) == meaning
+            return converter.logicalKey(of: identity) == logicalKey
                 ? WantedKey(Array(other.text.utf8), identity: identity) : nil
         }
     }
@@ -160,10 +160,10 @@ package final class KeySerializer {
         let isTyped = ![.base64, .plain(.hex)].contains(notation)
         if !isTyped, let identity = try schemas().keys.identity(of: bytes), bytes.first == 0 {
             let keys: TopicKeys = try schemas().keys
-            let meaning: [UInt8]? =
+            let logicalKey: [UInt8]? =
                 keys.form.isJSON && keys.converter?.hasTimeText == true
-                ? keys.converter?.meaning(of: identity) : nil
-            return [identity, meaning].compactMap { $0.map { WantedKey(bytes, identity: $0) } }
+                ? keys.converter?.logicalKey(of: identity) : nil
+            return [identity, logicalKey].compactMap { $0.map { WantedKey(bytes, identity: $0) } }
         }
         let given = isTyped ? Array(text.utf8) : bytes
         let json = try? JSON.read(given, numbers: .exact)
@@ -235,10 +235,10 @@ package final class KeySerializer {
         let key = WantedKey(
             spellings[0], or: Array(spellings.dropFirst()), identity: wanted.identity)
         guard let identity = wanted.identity,
-            let meaning = wanted.converter?.meaning(of: identity)
-                ?? KeyConverter.likelyMeaning(of: identity)
+            let logicalKey = wanted.converter?.logicalKey(of: identity)
+                ?? KeyConverter.guessedLogicalKey(of: identity)
         else { return .success([key]) }
         if wanted.converter?.hasTimeText == true { hasTimeTexts = true }
-        return .success([key, WantedKey(spellings[0], identity: meaning)])
+        return .success([key, WantedKey(spellings[0], identity: logicalKey)])
     }
 }

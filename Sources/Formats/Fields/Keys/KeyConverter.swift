@@ -39,16 +39,16 @@ package final class KeyConverter {
         return stored == key ? nil : stored
     }
 
-    /// Turns a ``KeyIdentity`` into a *meaning*, which is equal however its times and decimals are stored; nil if it has none.
+    /// Turns a ``KeyIdentity`` into a *logical key*, which is equal however its times and decimals are stored; nil if it has none.
     ///
-    /// Indexes store meanings, and clients send them, so their form must stay as it is. None equals an identity.
-    package func meaning(of identity: [UInt8]) -> [UInt8]? {
-        root.flatMap { Self.meaning(of: identity, as: $0) }
+    /// Indexes store logical keys, and clients send them, so their form must stay as it is. None equals an identity.
+    package func logicalKey(of identity: [UInt8]) -> [UInt8]? {
+        root.flatMap { Self.logicalKey(of: identity, as: $0) }
     }
 
-    /// The meaning that a key has if each text that reads as a time is one.
-    package static func likelyMeaning(of identity: [UInt8]) -> [UInt8]? {
-        meaning(of: identity, as: nil)
+    /// The logical key that a key has if each text that reads as a time is one.
+    package static func guessedLogicalKey(of identity: [UInt8]) -> [UInt8]? {
+        logicalKey(of: identity, as: nil)
     }
 
     /// Whether the schema has a type that it rewrites.
@@ -57,32 +57,35 @@ package final class KeyConverter {
     /// Whether the schema has a time that is stored as text.
     package var hasTimeText: Bool { root?.has { $0 == .timeText } ?? false }
 
-    private static func meaning(of identity: [UInt8], as root: SourceField?) -> [UInt8]? {
+    private static func logicalKey(of identity: [UInt8], as root: SourceField?) -> [UInt8]? {
         let start = identity.firstIndex(of: 0).map { $0 + 1 } ?? 0
         let text = Array(identity[start...])
         let key =
             (try? JSON.read(text, numbers: .exact))
             ?? .string(String(decoding: text, as: UTF8.self))
-        let meant = meant(key, as: root).text
-        return meant == key.text ? nil : [0xff] + Array(identity[..<start]) + Array(meant.utf8)
+        let logical = normalized(key, as: root).text
+        return logical == key.text ? nil : [0xff] + Array(identity[..<start]) + Array(logical.utf8)
     }
 
     /// Replaces each time and decimal with a letter and a number, which no JSON has.
-    private static func meant(_ value: JSON, as field: SourceField?) -> JSON {
+    private static func normalized(_ value: JSON, as field: SourceField?) -> JSON {
         if let members = value.members {
             return .object(
                 members.map { name, member in
                     let part =
                         field?.parts.first { $0.name == name }
                         ?? field?.parts.first { $0.otherNames.contains(Array(name.utf8)) }
-                    return (name, field != nil && part == nil ? member : meant(member, as: part))
+                    return (
+                        name, field != nil && part == nil ? member : normalized(member, as: part)
+                    )
                 })
         }
         guard let field else { return time(value) }
         switch field.step.action {
-        case .wrapper: return meant(value, as: field.parts[0])
+        case .wrapper: return normalized(value, as: field.parts[0])
         case .list:
-            return value.items.map { .array($0.map { meant($0, as: field.parts[0]) }) } ?? value
+            return value.items.map { .array($0.map { normalized($0, as: field.parts[0]) }) }
+                ?? value
         case .timeText: return time(value)
         case .count:
             guard let count = value.integer else { return time(value) }

@@ -18,7 +18,7 @@ package final class TopicKeys {
     package private(set) var converter: KeyConverter?
     /// How the last key was encoded.
     package private(set) var form: KeyForm = .bytes
-    /// Whether the last key begins with a frame under which no other bytes have its identity or its meaning.
+    /// Whether the last key begins with a frame under which no other bytes have its identity or its logical key.
     package private(set) var isExact: Bool = false
     /// The name of the struct in Connect's JSON that a key without a name equals; the first that is met sets it.
     package var firstName: String?

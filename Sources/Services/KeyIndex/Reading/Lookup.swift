@@ -209,9 +209,10 @@ struct Lookup {
     ///
     /// A new version changes no key's identity, so keys depend only on schemas that were missing.
     private mutating func check(_ schemas: UsedSchemas) throws(Stop) {
-        guard !schemas.meanings.isEmpty else { return }
+        guard !schemas.fingerprints.isEmpty else { return }
         let readsSchemas =
-            searchedPart.map { part in schemas.meanings.keys.contains { $0.part == part } } ?? false
+            searchedPart.map { part in schemas.fingerprints.keys.contains { $0.part == part } }
+            ?? false
         guard readsSchemas || schemas.missingCount(of: .key) > 0 && needsIdentities else { return }
         switch revision {
         case nil:

@@ -138,7 +138,7 @@ struct IndexChanges {
                 let digest: [UInt8] = WantedKey.digest(ofIdentity: identity)
                 for other in try linker.otherKeys(than: key, identity: identity) {
                     let place: [UInt8] = keys.entries(of: other)
-                    // A posting may also be that of a key's meaning.
+                    // A posting may also be that of a logical key.
                     for found in written[place] ?? storedEntries(at: place)
                     where found.run == entry.run && [digest, []].contains(found.identity) {
                         others.append((other, found))

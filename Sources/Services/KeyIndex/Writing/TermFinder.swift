@@ -6,7 +6,7 @@ import KafkaProtocol
 import SchemaFormats
 import ServiceMessages
 
-/// Finds the terms of a topic's records: the identity and the meaning of the key, and the values of the indexed fields.
+/// Finds the terms of a topic's records: the key's identity, its logical key, and the values of the indexed fields.
 final class TermFinder {
     private let schemas: TopicSchemas
     private let keys: TopicKeys
@@ -65,7 +65,9 @@ final class TermFinder {
         if let identity = try keys.identity(of: key, in: record) {
             encoding = keys.isExact ? .framed(keys.form.frame) : .loose
             terms.add(identity: identity)
-            if let meaning = keys.converter?.meaning(of: identity) { terms.add(identity: meaning) }
+            if let logicalKey = keys.converter?.logicalKey(of: identity) {
+                terms.add(identity: logicalKey)
+            }
             if identity.first != UInt8(ascii: "{"), !identity.contains(0) {
                 schemas.used.hasWrappedKeys = true
             }

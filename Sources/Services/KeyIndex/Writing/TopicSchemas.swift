@@ -92,15 +92,15 @@ final class TopicSchemas {
         guard let settings else { return [] }
         if settings != validation { used.revision = nil }
         validation = settings
-        guard !used.meanings.isEmpty else { return [] }
+        guard !used.fingerprints.isEmpty else { return [] }
         if known.registry == nil || known.problem != nil { ask(for: [:], on: broker, wake) }
         let revision = broker.service(RegistryService.self)?.revision
         guard revision != used.revision,
-            let meanings = try? used.meanings.keys.map({ ($0, try meaning(of: $0)) })
+            let fingerprints = try? used.fingerprints.keys.map({ ($0, try fingerprint(of: $0)) })
         else { return [] }
         used.revision = revision
-        let changed = meanings.filter { used.meanings[$0] != $1 }
-        for (use, meaning) in changed { used.note(meaning, of: use) }
+        let changed = fingerprints.filter { used.fingerprints[$0] != $1 }
+        for (use, fingerprint) in changed { used.note(fingerprint, of: use) }
         return Set(changed.map { $0.0.part })
     }
 
@@ -145,10 +145,10 @@ final class TopicSchemas {
     {
         let use = UsedSchemas.Use(part: part, identifier: identifier, mustBelong: mustBelong)
         let missing = SchemaLookup.missing(reason: "it is missing")
-        guard used.meanings[use] != UsedSchemas.missing else { return missing }
+        guard used.fingerprints[use] != UsedSchemas.missing else { return missing }
         let lookup = try? schemas(of: part).schema(identifier, mustBelong: mustBelong)
         if let lookup, case .found(let schema, _) = lookup {
-            if used.meanings[use] == nil { used.note(try meaning(of: use), of: use) }
+            if used.fingerprints[use] == nil { used.note(try fingerprint(of: use), of: use) }
             if part == .key, !hasLooseKeys {
                 hasLooseKeys =
                     used.keySchemaCount > 1 || !(schema is AvroSchema)
@@ -156,7 +156,7 @@ final class TopicSchemas {
             }
             return lookup
         }
-        let isFull = used.missingCount(of: part) >= Self.maxMissing && used.meanings[use] == nil
+        let isFull = used.missingCount(of: part) >= Self.maxMissing && used.fingerprints[use] == nil
         let isSure =
             lookup != nil
             && (isFull && part == .key || position.offset < known.ends[position.run] ?? .zero)
@@ -165,14 +165,14 @@ final class TopicSchemas {
         if !isFull || lookup == nil {
             used.note(UsedSchemas.missing, of: isFull ? others : use)
             used.revision = nil
-        } else if used.meanings[others] == nil {
-            used.note(try meaning(of: others), of: others)
+        } else if used.fingerprints[others] == nil {
+            used.note(try fingerprint(of: others), of: others)
         }
         return missing
     }
 
     /// Hashes all that the terms of the records with a schema depend on.
-    private func meaning(of use: UsedSchemas.Use) throws -> Int64 {
+    private func fingerprint(of use: UsedSchemas.Use) throws -> Int64 {
         let schemas = try schemas(of: use.part)
         guard let identifier = use.identifier else {
             // Any new schema may be one of those that values lack, but keys are too often binary for that rule.
