@@ -66,8 +66,10 @@ package struct NodeAlert: Sendable, Equatable {
         case skippedChanges
         /// A new partition of a rescaling cannot copy its keys.
         case failingRescaling
-        /// No `strom mirror` feeds a copied topic, or its copying keeps failing.
+        /// The checkpoint of a copied topic is old, or a topic of the other cluster is not copied.
         case staleCopy
+        /// The original of a copy is gone, or a mirror cannot copy the position of a group, a setting or a quota.
+        case differingCopy
         /// A running `strom mirror` reports that its copies are less protected than their originals, or lack records.
         case unsafeCopy
         /// A share group cannot write its dead letters or its state.
@@ -122,7 +124,7 @@ extension NodeAlert.Kind {
             .skippedChanges, .openControllers, .maskedTables, .looseTrust,
             .ineffectiveAcl, .heldOutBroker,
             .cordonedDirectory, .unsortedLists, .crossingZones,
-            .refusedProducer, .testing,
+            .refusedProducer, .testing, .differingCopy,
         ].contains(self)
     }
 }

@@ -189,6 +189,11 @@ extension Draft {
             }
             return values
         }
+        if resource.kind == .mirror {
+            try checkUpgraded(for: "The checkpoint of a mirror", to: ConfigResource.mirrorLevel)
+            return try ConfigChange.apply(
+                changes, to: present, row: { _ in nil }, inherited: { _ in nil })
+        }
         if resource.kind == .clientMetrics {
             return try ClientMetricsSettings.apply(
                 changes, to: present, isExpression: { RegularExpression($0) != nil })
@@ -233,7 +238,7 @@ extension Draft {
             guard image.brokers[id] != nil || image.controllers[id] != nil else {
                 throw .brokerNotRegistered(id)
             }
-        case .broker: break
+        case .broker, .mirror: break
         case .group:
             guard !resource.name.isEmpty else {
                 throw .invalidRequest("Default group resources are not allowed.")

@@ -7,12 +7,12 @@ import Security
 extension Access {
     /// Why the client may not see or change the configs of a resource; nil where it may.
     ///
-    /// The configs of brokers, their logs and subscriptions to metrics belong to the cluster.
+    /// The configs of brokers, their logs, subscriptions to metrics and the entries of mirrors belong to the cluster.
     fileprivate func refusal(ofConfigsOf type: Int8, _ name: String) -> ErrorCode? {
         switch ConfigResource.Kind(rawValue: type) {
         case .topic: refusal(.topic, name)
         case .group: refusal(.group, name)
-        case .broker, .brokerLogger, .clientMetrics: refusal(.cluster)
+        case .broker, .brokerLogger, .clientMetrics, .mirror: refusal(.cluster)
         // The API's handler rejects an unknown resource type.
         case nil: nil
         }
@@ -58,7 +58,7 @@ extension IncrementalAlterConfigs {
     ) -> Refusal<IncrementalAlterConfigsResponse>? {
         let isReport: Bool = request.logout != nil || request.topicReport != nil
         return access.sort(&request.resources, into: \.responses) { resource -> ErrorCode? in
-            if isReport {
+            if isReport || resource.resourceType == ConfigResource.Kind.mirror.rawValue {
                 let isBroker = access.has(.clusterAction, ResourceType.clusterName)
                 return isBroker ? nil : .clusterAuthorizationFailed
             }

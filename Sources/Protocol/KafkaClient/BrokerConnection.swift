@@ -31,11 +31,14 @@ package final class BrokerConnection {
     /// Is told the API of each request.
     var onSend: ((ApiKey) -> Void)?
     private var lastCorrelationID: Int32 = 0
+    private var sentByteCount: Int = 0
     /// Until when the broker reads nothing, because this client has exceeded a quota (KIP-219).
     private var quotaEnd = Instant.now()
 
     /// The first bytes of what a listener with TLS answers to a client without it.
     private static let alert = 0x1503
+    /// So many bytes of requests fit into a socket's buffers, also while the broker waits for its answers to be read.
+    private static let maxPipelinedBytes: Int = 32 << 10
     /// A generous bound for the size of a response; a larger size is taken for a malformed frame.
     private static let maxResponseBytes = 1 << 30
 
@@ -112,6 +115,28 @@ package final class BrokerConnection {
         try receive(Request.self, version: post(request, atMost: limit))
     }
 
+    /// Sends requests without waiting for each answer, so that many take one round trip.
+    func ask<Request: RequestMessage>(each requests: [Request], atMost limit: Int16)
+        throws(ClientError) -> [Request.Response]
+    {
+        let version: Int16 = try required(Request.self, atMost: limit)
+        var responses: [Request.Response] = []
+        while responses.count < requests.count {
+            let start: (id: Int32, byteCount: Int) = (lastCorrelationID, sentByteCount)
+            for request in requests[responses.count...]
+            where sentByteCount - start.byteCount < Self.maxPipelinedBytes {
+                try send(request, version: version)
+            }
+            for number in 1...(lastCorrelationID &- start.id) {
+                let frame: ByteBuffer = try receiveAnswer(ApiKey(rawValue: Request.apiKey))
+                responses.append(
+                    try decode(Request.self, version: version, frame: frame, id: start.id &+ number)
+                )
+            }
+        }
+        return responses
+    }
+
     /// Sends a request and returns its version; its answer must be received before the next one is sent.
     func post<Request: RequestMessage>(_ request: Request, atMost limit: Int16) throws(ClientError)
         -> Int16
@@ -186,7 +211,7 @@ package final class BrokerConnection {
 
     /// Sends a request; `records` go where the message has left splices.
     ///
-    /// Here and in ``decode(_:version:frame:)``, a copy for each kind of request would only make the program larger.
+    /// Here and in ``decode(_:version:frame:id:)``, a copy for each kind of request would only make the program larger.
     @_semantics("optimize.sil.specialize.generic.never")
     private func send<Request: RequestMessage>(
         _ request: Request, version: Int16, splicing records: RawSpan = RawSpan()
@@ -203,6 +228,7 @@ package final class BrokerConnection {
         if version >= Request.flexibleFrom { writer.writeUnsignedVarint(0) }
         request.encode(to: &writer, version: version)
         writer.overwrite(at: 0, with: Int32(writer.totalCount - 4))
+        sentByteCount += writer.totalCount
         let api = ApiKey(rawValue: Request.apiKey)
         let splices = writer.splices
         let message = writer.intoBuffer()
@@ -290,7 +316,7 @@ package final class BrokerConnection {
 
     @_semantics("optimize.sil.specialize.generic.never")
     private func decode<Request: RequestMessage>(
-        _: Request.Type, version: Int16, frame: borrowing ByteBuffer
+        _: Request.Type, version: Int16, frame: borrowing ByteBuffer, id: Int32? = nil
     ) throws(ClientError) -> Request.Response {
         var reader = ByteReader(frame.bytes)
         let correlationID = reader.read(Int32.self)
@@ -298,7 +324,7 @@ package final class BrokerConnection {
             reader.skipHeaderTags()
         }
         let api = ApiKey(rawValue: Request.apiKey)
-        guard !reader.failed, correlationID == lastCorrelationID else {
+        guard !reader.failed, correlationID == id ?? lastCorrelationID else {
             throw .malformedAnswer(address: address.description, api: api)
         }
         do {

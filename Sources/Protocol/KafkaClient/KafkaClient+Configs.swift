@@ -75,12 +75,25 @@ extension KafkaClient {
     package func configs(
         _ keys: [String]?, ofTopics topics: [String], requiringAll: Bool = false
     ) throws(ClientError) -> [String: [DescribeConfigsResponse.Results.Configs]] {
+        try configs(keys, of: topics.map { .topic($0) }, requiringAll: requiringAll)
+    }
+
+    /// Returns the settings of each of the groups that this client may describe.
+    package func configs(ofGroups groups: [String]) throws(ClientError) -> [String:
+        [DescribeConfigsResponse.Results.Configs]]
+    {
+        try configs(nil, of: groups.map { .group($0) }, requiringAll: false)
+    }
+
+    private func configs(_ keys: [String]?, of resources: [ConfigResource], requiringAll: Bool)
+        throws(ClientError) -> [String: [DescribeConfigsResponse.Results.Configs]]
+    {
         var found: [String: [DescribeConfigsResponse.Results.Configs]] = [:]
-        for batch in topics.batches {
+        for batch in resources.batches {
             var request: DescribeConfigsRequest = .init(includeSynonyms: true)
-            request.resources = batch.map { name in
+            request.resources = batch.map { resource in
                 DescribeConfigsRequest.Resources(
-                    resourceType: ConfigResource.topic(name).type, resourceName: name,
+                    resourceType: resource.type, resourceName: resource.name,
                     configurationKeys: keys)
             }
             for result in try ask(request).results {

@@ -35,6 +35,21 @@ extension KafkaClient {
         }
     }
 
+    /// The keys that each broker coordinates, without those that have no coordinator now or are refused.
+    package func coordinators(of kind: Coordinated, _ keys: [String]) throws(ClientError) -> [Int32:
+        [String]]
+    {
+        let requests: [FindCoordinatorRequest] = keys.map {
+            FindCoordinatorRequest(key: $0, keyType: kind.rawValue, coordinatorKeys: [$0])
+        }
+        var found: [Int32: [String]] = [:]
+        for (key, response) in zip(keys, try ask(each: requests))
+        where response.coordinators.first?.errorCode ?? response.errorCode == 0 {
+            found[response.coordinators.first?.nodeId ?? response.nodeId, default: []].append(key)
+        }
+        return found
+    }
+
     /// Collects the lists of the brokers that may coordinate with an internal topic.
     ///
     /// A broker that has left all its in-sync sets of that topic coordinates nothing, and is not asked: it may be lost.

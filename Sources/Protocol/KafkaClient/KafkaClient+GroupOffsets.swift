@@ -70,19 +70,36 @@ extension KafkaClient {
                 found[group.groupId] = group.offsets.filter { $0.offset >= .zero }
             }
         }
-        for batch in groups.filter({ !$0.isShare }).map(\.id).batches {
-            var request = OffsetFetchRequest()
-            request.groups = batch.map { id in
-                OffsetFetchRequest.Groups(groupId: id, topics: nil)
+        let others: [String] = groups.filter { !$0.isShare }.map(\.id)
+        return found.merging(try committedOffsets(ofGroups: others, at: broker)) { $1 }
+    }
+
+    /// The same for groups that are no share groups; a broker that takes one group in a request gets them pipelined.
+    package func committedOffsets(ofGroups groups: [String], at broker: Int32) throws(ClientError)
+        -> [String: [CommittedOffset]]
+    {
+        guard !groups.isEmpty else { return [:] }
+        let version: Int16? = try retrying { () throws(ClientError) in
+            try connection(to: .broker(broker)).version(of: OffsetFetchRequest.self)
+        }
+        let batches: [[String]] = version ?? 0 >= 8 ? groups.batches : groups.map { [$0] }
+        let requests: [OffsetFetchRequest] = batches.map { batch in
+            OffsetFetchRequest(
+                groupId: batch[0], topics: nil,
+                groups: batch.map { OffsetFetchRequest.Groups(groupId: $0, topics: nil) })
+        }
+        let responses: [OffsetFetchResponse] = try ask(
+            each: requests, of: .broker(broker), atMost: Self.newestByName)
+        var found: [String: [CommittedOffset]] = [:]
+        for (batch, response) in zip(batches, responses) {
+            if version ?? 0 < 8, response.errorCode == 0 {
+                found[batch[0]] = response.topics.flatMap(Self.offsets)
             }
-            let response = try ask(request, of: .broker(broker), atMost: Self.newestByName)
             for group in response.groups where group.errorCode == 0 {
-                found[group.groupId] = group.topics.flatMap(Self.offsets).filter {
-                    $0.offset >= .zero
-                }
+                found[group.groupId] = group.topics.flatMap(Self.offsets)
             }
         }
-        return found
+        return found.mapValues { $0.filter { $0.offset >= .zero } }
     }
 
     /// Commits offsets for a group: as one of its members, or from outside if it has none.
@@ -99,20 +116,10 @@ extension KafkaClient {
     package func commit(
         _ offsets: [CommittedOffset], for group: String, as member: GroupMembership? = nil
     ) throws(ClientError) {
-        var request: OffsetCommitRequest = .init(groupId: group)
+        var request: OffsetCommitRequest = Self.request(committing: offsets, for: group)
         if let member {
             request.memberId = member.id
             request.generationIdOrMemberEpoch = member.generation
-        }
-        let topics = Dictionary(grouping: offsets, by: \.topic).sorted { $0.key < $1.key }
-        request.topics = topics.map { name, offsets in
-            var topic: OffsetCommitRequest.Topics = .init(name: name)
-            topic.partitions = offsets.map { offset in
-                OffsetCommitRequest.Topics.Partitions(
-                    partitionIndex: offset.partition, committedOffset: offset.offset.rawValue,
-                    committedMetadata: offset.metadata)
-            }
-            return topic
         }
         try withCoordinator(of: group) { broker throws(ClientError) in
             let response = try ask(request, of: .broker(broker), atMost: Self.newestByName)
@@ -124,6 +131,37 @@ extension KafkaClient {
                 }
             }
         }
+    }
+
+    /// Commits for many groups of one coordinator, from outside, and returns the groups that have taken all their offsets.
+    package func commit(
+        each offsets: [(group: String, offsets: [CommittedOffset])], at broker: Int32
+    )
+        throws(ClientError) -> [String]
+    {
+        let responses: [OffsetCommitResponse] = try ask(
+            each: offsets.map { Self.request(committing: $1, for: $0) }, of: .broker(broker),
+            atMost: Self.newestByName)
+        return zip(offsets, responses).filter { _, response in
+            response.topics.flatMap(\.partitions).allSatisfy { $0.errorCode == 0 }
+        }.map(\.0.group)
+    }
+
+    private static func request(committing offsets: [CommittedOffset], for group: String)
+        -> OffsetCommitRequest
+    {
+        var request: OffsetCommitRequest = .init(groupId: group)
+        let topics = Dictionary(grouping: offsets, by: \.topic).sorted { $0.key < $1.key }
+        request.topics = topics.map { name, offsets in
+            var topic: OffsetCommitRequest.Topics = .init(name: name)
+            topic.partitions = offsets.map { offset in
+                OffsetCommitRequest.Topics.Partitions(
+                    partitionIndex: offset.partition, committedOffset: offset.offset.rawValue,
+                    committedMetadata: offset.metadata)
+            }
+            return topic
+        }
+        return request
     }
 
     /// Deletes offsets of a group; the offsets of topics that its members subscribe to cannot be deleted.

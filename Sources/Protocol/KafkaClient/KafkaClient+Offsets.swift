@@ -61,11 +61,18 @@ extension KafkaClient {
     package func offsets(
         _ query: OffsetQuery, of partitions: [PartitionName]
     ) throws(ClientError) -> [PartitionName: FoundOffset] {
+        try offsets(query, of: partitions, isolation: .readUncommitted)
+    }
+
+    /// The same with an isolation level; the end for `readCommitted` is the last stable offset.
+    package func offsets(
+        _ query: OffsetQuery, of partitions: [PartitionName], isolation: IsolationLevel
+    ) throws(ClientError) -> [PartitionName: FoundOffset] {
         try retrying { () throws(ClientError) in
             var found: [PartitionName: FoundOffset] = [:]
             for (leader, partitions) in try byLeader(partitions) {
                 let told = try using(.broker(leader)) { broker throws(ClientError) in
-                    try offsets(query, of: partitions, isolation: .readUncommitted, at: broker)
+                    try offsets(query, of: partitions, isolation: isolation, at: broker)
                 }
                 found.merge(told) { _, new in new }
             }

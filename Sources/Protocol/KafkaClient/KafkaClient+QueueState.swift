@@ -16,10 +16,7 @@ extension KafkaClient {
     {
         try retrying { () throws(ClientError) in
             let (id, broker) = try shareCoordinator(of: group, start.place)
-            var request: ReadShareGroupStateRequest = .init(groupId: group, topics: [.init()])
-            request.topics[0].topicId = id
-            request.topics[0].partitions = [.init()]
-            request.topics[0].partitions[0].partition = start.partition
+            var request: ReadShareGroupStateRequest = .init(group, start, topicID: id)
             var epoch = start.leaderEpoch
             while true {
                 request.topics[0].partitions[0].leaderEpoch = epoch
@@ -37,13 +34,7 @@ extension KafkaClient {
                     continue
                 }
                 try check(told.errorCode, "partition \(start.place)", told.errorMessage)
-                let state = QueueState(
-                    start: told.startOffset,
-                    runs: told.stateBatches.map {
-                        QueueState.Run(
-                            first: $0.firstOffset, last: $0.lastOffset, state: $0.deliveryState,
-                            deliveryCount: $0.deliveryCount)
-                    })
+                let state: QueueState = QueueState(told)
                 let lossCount = max(told.lossCount, 0)
                 let present = try topic(start.topic).partitions.first {
                     $0.partitionIndex == start.partition
@@ -59,6 +50,37 @@ extension KafkaClient {
                 return state.shortened(before: end.rawValue)
             }
         }
+    }
+
+    /// Reads the states of many share groups at once, without those that need more than one plain request.
+    package func states(at starts: [String: [CommittedOffset]]) throws(ClientError) -> [String:
+        [PartitionName: QueueState]]
+    {
+        var wanted: [String: (request: ReadShareGroupStateRequest, place: PartitionName)] = [:]
+        for (group, starts) in starts {
+            for start in starts {
+                let id: Uuid = try topic(start.topic).topicId
+                wanted[Self.key(group, id, start.partition)] = (
+                    ReadShareGroupStateRequest(group, start, topicID: id), start.place
+                )
+            }
+        }
+        var found: [String: [PartitionName: QueueState]] = [:]
+        for (broker, keys) in try coordinators(of: .shareState, Array(wanted.keys)) {
+            let asked: [(request: ReadShareGroupStateRequest, place: PartitionName)] =
+                keys.compactMap { wanted[$0] }
+            let responses: [ReadShareGroupStateResponse] = try ask(
+                each: asked.map(\.request), of: .broker(broker))
+            for ((request, place), response) in zip(asked, responses) {
+                guard let told = response.results.first?.partitions.first, told.errorCode == 0,
+                    try topic(place.topic).partitions.contains(where: {
+                        $0.partitionIndex == place.index && $0.lossCount == max(told.lossCount, 0)
+                    })
+                else { continue }
+                found[request.groupId, default: [:]][place] = QueueState(told)
+            }
+        }
+        return found
     }
 
     /// Replaces the state of a partition, for a group that is new or has no members.
@@ -97,6 +119,32 @@ extension KafkaClient {
         of group: String, _ partition: PartitionName
     ) throws(ClientError) -> (topicID: Uuid, broker: Int32) {
         let id = try topic(partition.topic).topicId
-        return (id, try coordinator(of: .shareState, "\(group):\(id):\(partition.index)"))
+        return (id, try coordinator(of: .shareState, Self.key(group, id, partition.index)))
+    }
+
+    private static func key(_ group: String, _ topicID: Uuid, _ index: Int32) -> String {
+        "\(group):\(topicID):\(index)"
+    }
+}
+
+extension ReadShareGroupStateRequest {
+    fileprivate init(_ group: String, _ start: CommittedOffset, topicID: Uuid) {
+        self.init(groupId: group, topics: [.init()])
+        topics[0].topicId = topicID
+        topics[0].partitions = [.init()]
+        topics[0].partitions[0].partition = start.partition
+        topics[0].partitions[0].leaderEpoch = start.leaderEpoch
+    }
+}
+
+extension QueueState {
+    fileprivate init(_ told: ReadShareGroupStateResponse.Results.Partitions) {
+        self.init(
+            start: told.startOffset,
+            runs: told.stateBatches.map {
+                QueueState.Run(
+                    first: $0.firstOffset, last: $0.lastOffset, state: $0.deliveryState,
+                    deliveryCount: $0.deliveryCount)
+            })
     }
 }

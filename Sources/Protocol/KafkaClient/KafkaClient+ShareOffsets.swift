@@ -22,6 +22,22 @@ extension KafkaClient {
         }
     }
 
+    /// The same for many share groups of one coordinator, without those of which it refuses anything.
+    package func startOffsets(ofGroups groups: [String], at broker: Int32) throws(ClientError)
+        -> [String: [CommittedOffset]]
+    {
+        var found: [String: [CommittedOffset]] = [:]
+        for batch in groups.batches {
+            for told in try describeStartOffsets(of: batch, at: broker)
+            where told.errorCode == 0
+                && told.topics.flatMap(\.partitions).allSatisfy({ $0.errorCode == 0 })
+            {
+                found[told.groupId] = told.offsets
+            }
+        }
+        return found
+    }
+
     func describeStartOffsets(
         of groups: [String], at broker: Int32
     ) throws(ClientError) -> [DescribeShareGroupOffsetsResponse.Groups] {

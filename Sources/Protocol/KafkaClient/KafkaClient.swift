@@ -140,6 +140,19 @@ package final class KafkaClient {
         }
     }
 
+    /// The same for many requests, which are pipelined; the answers have their order.
+    func ask<Request: RequestMessage>(
+        each requests: [Request], of destination: Destination = .anyBroker,
+        atMost limit: Int16 = .max
+    ) throws(ClientError) -> [Request.Response] {
+        guard !requests.isEmpty else { return [] }
+        return try retrying { () throws(ClientError) in
+            try using(destination) { broker throws(ClientError) in
+                try broker.ask(each: requests, atMost: limit)
+            }
+        }
+    }
+
     /// Calls `body` with a connection, and closes the connection if it has failed.
     package func using<Result: ~Copyable>(
         _ destination: Destination, _ body: (BrokerConnection) throws(ClientError) -> Result

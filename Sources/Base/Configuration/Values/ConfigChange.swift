@@ -25,7 +25,7 @@ extension ConfigChange {
     ///
     /// `row` gives the row of a name, nil for a name that is stored as it is; `inherited` the
     /// value that holds where the resource has none of its own: APPEND and SUBTRACT begin with it.
-    static func apply(
+    package static func apply(
         _ changes: [ConfigChange], to values: [String: String],
         row: (String) throws(SettingError) -> Setting?,
         inherited: (String) -> String?

@@ -8,10 +8,11 @@ package struct ChangedSettings: Equatable, Sendable {
     /// The new values as `key=value`, or `key` alone if it has its default again.
     package let values: [String]
 
-    /// Nil if nothing changed, or if the resource is a topic that was created or deleted.
+    /// Nil if nothing changed, or if the resource is a mirror's entry, or a topic that was created or deleted.
     package init?(
         _ resource: ConfigResource, from old: MetadataImage, to new: MetadataImage
     ) {
+        guard resource.kind != .mirror else { return nil }
         if resource.kind == .topic {
             guard old.topics[resource.name] != nil, new.topics[resource.name] != nil else {
                 return nil
@@ -48,6 +49,7 @@ extension ConfigResource {
         case .brokerLogger: "logs of broker \(name)"
         case .clientMetrics: "client metrics \(name)"
         case .group: "group \(name)"
+        case .mirror: "mirror entry \(name)"
         }
     }
 }

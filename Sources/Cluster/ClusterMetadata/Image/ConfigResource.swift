@@ -18,6 +18,12 @@ package struct ConfigResource: Hashable, Sendable, Comparable {
     /// The config that all brokers share.
     package static let allBrokers = ConfigResource(.broker, "")
 
+    /// The feature level from which resources of the kind `mirror` are stored.
+    package static let mirrorLevel: Int16 = 5
+
+    /// The one config that a resource of the kind `mirror` has.
+    package static let mirrorValue: String = "value"
+
     /// Numbered as the protocol numbers them.
     package enum Kind: Int8, Sendable {
         case topic = 2
@@ -25,6 +31,8 @@ package struct ConfigResource: Hashable, Sendable, Comparable {
         case brokerLogger = 8
         case clientMetrics = 16
         case group = 32
+        /// Strom's own: an entry that `strom mirror` stores, such as a checkpoint. Its name is the key.
+        case mirror = 77
     }
 
     package static func < (left: ConfigResource, right: ConfigResource) -> Bool {

@@ -192,6 +192,7 @@ struct ConfigAlteration {
         case .broker: ConfigResource(.broker, name)
         case .group: ConfigResource(.group, name)
         case .clientMetrics: ConfigResource(.clientMetrics, name)
+        case .mirror: ConfigResource(.mirror, name)
         case .brokerLogger, nil: nil
         }
     }

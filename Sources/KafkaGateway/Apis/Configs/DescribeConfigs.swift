@@ -10,6 +10,8 @@ package import KafkaProtocol
 ///
 /// - v1: sources and synonyms (KIP-226)
 /// - v3: types and documentation (KIP-569)
+///
+/// The resource of the kind `mirror` without a name has all entries of `strom mirror`.
 package enum DescribeConfigs: Api {
     package static let key = ApiKey.describeConfigs
     package static let versions: ClosedRange<Int16> = 1...4
@@ -58,7 +60,11 @@ package enum DescribeConfigs: Api {
         of resource: DescribeConfigsRequest.Resources, _ request: DescribeConfigsRequest,
         in context: RequestContext
     ) throws(ClusterError) -> [Entry.Configs] {
-        guard ConfigResource.Kind(rawValue: resource.resourceType) == .brokerLogger else {
+        let kind: ConfigResource.Kind? = ConfigResource.Kind(rawValue: resource.resourceType)
+        if kind == .mirror, resource.resourceName.isEmpty {
+            return context.image.mirrorEntries.map { Entry.Configs(name: $0.key, value: $0.value) }
+        }
+        guard kind == .brokerLogger else {
             return try settings(of: resource, in: context).map { config($0, request) }
         }
         let names = resource.configurationKeys.flatMap { $0.isEmpty ? nil : $0 }
@@ -105,7 +111,7 @@ package enum DescribeConfigs: Api {
             }
             return ClientMetricsSettings.describe(
                 names, overrides: context.image.overrides(of: ConfigResource(.clientMetrics, name)))
-        case .brokerLogger, nil:
+        case .brokerLogger, .mirror, nil:
             throw .invalidRequest("Unsupported resource type: \(resource.resourceType)")
         }
     }

@@ -48,7 +48,7 @@ package enum ListConfigResources: Api {
         switch kind {
         case .topic: image.topics.sortedNames
         case .broker, .brokerLogger: image.liveBrokers.map { String($0.id) }
-        case .group, .clientMetrics:
+        case .group, .clientMetrics, .mirror:
             image.configs.keys.filter { $0.kind == kind }.map(\.name).sorted()
         }
     }
