@@ -15,7 +15,8 @@ extension ClientProperties {
         let (login, token) = try read { try $0.identity(at: brokers) }
         return ClientIdentity(
             id: movesRecords ? id : ClientRoute(of: id).name, software: Version.software,
-            version: Version.number, login: login, token: token)
+            version: Version.number, login: login, token: token,
+            usesIam: try login != nil && usesIam(loginModule()))
     }
 
     /// How the client logs in to these brokers, and where it gets its tokens if the mechanism needs them.

@@ -11,18 +11,21 @@ package struct ClientIdentity: Sendable {
     package let login: SaslCredentials?
     /// Gets the token of each login by OAUTHBEARER; the calling thread waits for it.
     package let token: Token?
+    /// Whether the tokens are those of Amazon's IAM, whose policies decide in the place of ACLs.
+    package let usesIam: Bool
 
     /// Returns a token, or throws why there is none.
     package typealias Token = @Sendable () throws(TokenError) -> String
 
     package init(
         id: String, software: String, version: String, login: SaslCredentials? = nil,
-        token: Token? = nil
+        token: Token? = nil, usesIam: Bool = false
     ) {
         self.id = id
         self.software = software
         self.version = version
         self.login = login
         self.token = token
+        self.usesIam = usesIam
     }
 }

@@ -64,6 +64,9 @@ package final class KafkaClient {
     /// The name with which it logs in; nil without a login.
     package var user: String? { identity.login?.user }
 
+    /// Whether policies of Amazon's IAM say what it may do.
+    package var usesIam: Bool { identity.usesIam }
+
     /// Whether its connections are encrypted.
     package var usesTLS: Bool { security.tls != nil }
 
