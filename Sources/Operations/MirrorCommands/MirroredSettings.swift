@@ -24,7 +24,8 @@ struct MirroredSettings {
             () throws(ClientError) in try source.configs(of: .topic(topic))
         }
         isMerged = all.contains { $0.name == TopicSettings.mergeName && $0.value != "" }
-        let known: Set<String> = Self.known.union(isMerged ? Self.merging : [])
+        let known: Set<String> = Self.known.union(
+            isMerged ? Self.merging + [TopicSettings.expiryName] : [])
         let copied = known.union(MirroredValidation.keys + Self.ofTable)
         for config in all where config.isOwn && !copied.contains(config.name) {
             notify("the setting \(config.name) of topic \(topic) is not copied")
@@ -77,6 +78,8 @@ struct MirroredSettings {
         case "segment.index.bytes", "segment.jitter.ms", "index.interval.bytes", "preallocate",
             "file.delete.delay.ms":
             true
+        // The default keeps rows, so a copy loses its expiry when the original does.
+        case TopicSettings.expiryName: true
         case minInSync:
             !present.isOfTopic && Int(inherited.value ?? "") ?? 1 < Int(present.value ?? "") ?? 1
         case "strom.durability": !present.isOfTopic && present.value == "sync"
@@ -110,7 +113,7 @@ struct MirroredSettings {
             TopicSettings.definitionName, TopicSettings.createdName, TopicSettings.keyFormName,
             TopicSettings.mergeValidationName, TopicSettings.mergeErrorsName,
             TopicSettings.rememberDeletesName, TopicSettings.rowValidationName,
-            TopicSettings.staleReadsName, TopicSettings.schemaName,
+            TopicSettings.staleReadsName, TopicSettings.schemaName, TopicSettings.expiryName,
         ]
 
     /// The settings that mean the same in another cluster: none that names its brokers, its object store or its registry.

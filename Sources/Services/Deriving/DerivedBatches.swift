@@ -28,9 +28,12 @@ struct DerivedBatches: ~Copyable {
     var byteCount: Int { finished.count + openBytes }
 
     /// Adds a record with the key of another, and with its headers unless others are given.
+    ///
+    /// The header `further` follows only the other record's headers.
     mutating func add(
         like record: borrowing Record, at offset: Offset, timestamp: Int64, value: RawSpan?,
-        headers: [(name: String, value: [UInt8]?)]? = nil
+        headers: [(name: String, value: [UInt8]?)]? = nil,
+        further: (name: String, value: [UInt8]?)? = nil
     ) {
         let size: Int = max(record.bodyLimit, value?.byteCount ?? 0) + (record.key?.byteCount ?? 0)
         var batch: RecordBatchBuilder = take(for: offset, needing: size)
@@ -40,7 +43,9 @@ struct DerivedBatches: ~Copyable {
                 timestamp: timestamp, key: record.key, value: value, headers: headers,
                 offsetDelta: delta)
         } else {
-            batch.append(like: record, timestamp: timestamp, value: value, offsetDelta: delta)
+            batch.append(
+                like: record, timestamp: timestamp, value: value, offsetDelta: delta,
+                adding: further)
         }
         next = offset.advanced(by: 1)
         openBytes = batch.byteCount

@@ -23,13 +23,19 @@ final class DerivedLog {
     /// The size of those rows.
     private(set) var recentBytes: Int = 0
     /// The high watermark when this round began.
-    private var committedEnd: Offset
+    private(set) var committedEnd: Offset
     /// The end of the last append that came without its rows.
     private var unknownEnd: Offset = .zero
     /// The purges of the parent under which a child has copied so far.
     var purge: PurgeMark = .none
     /// Nil unless it is the first child of its parent in a topic's first rescaling.
     var check: PlacementCheck?
+    /// The time of this leader's last append.
+    private(set) var appendedAt: Timestamp?
+    /// Nil unless its table expires rows.
+    var expiry: ExpiryScan?
+    /// Whether its last page had the tombstone of an expired row, for which even the engine `last` needs old rows.
+    var expectsExpiry: Bool = false
     /// How far the tier had a child's parent when this leader began.
     var tieredEnd: Offset?
     /// How many changes were merged lately, and the size of their rows.
@@ -106,6 +112,7 @@ final class DerivedLog {
             return false
         }
         end = batches.next
+        appendedAt = now
         lastByteCount = batches.byteCount
         if rows == nil { (recentRows, recentBytes, unknownEnd) = ([:], 0, end) }
         let rows: [KeyHash: MergedRow] = rows ?? [:]

@@ -7,6 +7,7 @@ final class DerivingContext: Sendable {
     private struct Figures {
         var changeCount: Int64 = 0
         var skippedCount: Int64 = 0
+        var expiredCount: Int64 = 0
         var lags: [SourceLink: (topic: String, offsets: Int64)] = [:]
     }
 
@@ -33,10 +34,11 @@ final class DerivingContext: Sendable {
         alerts.set(control.proceed(on: broker), owner: self, log: log)
     }
 
-    func count(changes: Int, skipped: Int) {
+    func count(changes: Int, skipped: Int, expired: Int) {
         figures.withLock { figures in
             figures.changeCount += Int64(changes)
             figures.skippedCount += Int64(skipped)
+            figures.expiredCount += Int64(expired)
         }
     }
 
@@ -47,11 +49,13 @@ final class DerivingContext: Sendable {
 
     func writeMetrics(to page: inout MetricsPage) {
         let known: Figures = figures.withLock { $0 }
-        for (metric, value) in zip(Self.metrics, [known.changeCount, known.skippedCount]) {
+        for (metric, value) in zip(
+            Self.metrics, [known.changeCount, known.skippedCount, known.expiredCount])
+        {
             page.begin(metric)
             page.sample(value: value)
         }
-        page.begin(Self.metrics[2])
+        page.begin(Self.metrics[3])
         let lags: [String: Int64] = Dictionary(
             known.lags.values.map { ($0.topic, $0.offsets) }, uniquingKeysWith: +)
         for topic in lags.keys.sorted() { page.sample(topic, value: lags[topic] ?? 0) }
@@ -64,6 +68,9 @@ final class DerivingContext: Sendable {
         Metric(
             "strom_merge_skipped_changes_total", .counter,
             help: "Those of them that it could not merge."),
+        Metric(
+            "strom_merge_expired_rows_total", .counter,
+            help: "Rows that this broker has deleted for strom.merge.expiry.ms."),
         Metric(
             "strom_derived_lag_offsets", .gauge, by: "topic",
             help:

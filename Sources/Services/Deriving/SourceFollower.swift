@@ -24,6 +24,8 @@ final class SourceFollower {
         let partition: Derivation.Partition
         let log: DerivedLog
         var report: Report
+        /// What its scan has found in this round; nil if that has read nothing.
+        var expired: [ExpiryScan.Row]?
     }
 
     private let link: SourceLink
@@ -80,7 +82,7 @@ final class SourceFollower {
             if hasAdvanced { advancedAt = runner.now }
             conclude(turns, of: derivation, among: partitions)
             try await runner.yield()
-            if !hasAdvanced {
+            if !hasAdvanced, turns.allSatisfy({ $0.expired == nil }) {
                 try await runner.sleep(until: begun.advanced(byMilliseconds: Self.retryMs))
             }
         }
@@ -122,9 +124,16 @@ final class SourceFollower {
         }
         let heldBytes: Int = logs.values.reduce(byteCount) { $0 + $1.recentBytes }
         context.memory.enter(heldBytes - exchange(&enteredBytes, with: heldBytes))
-        guard !places.isEmpty, byteCount < Self.maxUncommittedBytes,
-            let answers = try await read(for: places.map { turns[$0] }, of: derivation)
-        else { return false }
+        guard !places.isEmpty, byteCount < Self.maxUncommittedBytes else { return false }
+        try await scan(&turns, at: places, of: derivation.topic)
+        let answers: [ReadSourceResponse.Partitions]? = try await read(
+            for: places.map { turns[$0] }, of: derivation)
+        for (number, place) in places.enumerated() where turns[place].expired?.isEmpty == false {
+            turns[place].log.expiry?.note(
+                tombstonesEnd: Offset(rawValue: answers?[number].expiredEnd ?? 0),
+                in: turns[place].partition.source.leaderEpoch, now: runner.now)
+        }
+        guard let answers else { return false }
         let before: [Offset] = turns.map(\.log.end)
         var pages: [(place: Int, page: SourcePage)] = []
         for (place, answer) in zip(places, answers) {
@@ -144,6 +153,19 @@ final class SourceFollower {
         return before != turns.map(\.log.end)
     }
 
+    /// Looks for expired rows in at most one partition, so that changes wait for at most one page of that.
+    private func scan(_ turns: inout [Turn], at places: [Int], of table: TopicImage) async throws {
+        for place in places {
+            let log: DerivedLog = turns[place].log
+            log.expiry =
+                table.definition.expiresRows
+                ? log.expiry ?? ExpiryScan(after: log) : nil
+            turns[place].expired = try await log.expiry?.step(
+                in: log, turns[place].partition, of: table, runner)
+            if turns[place].expired != nil { return }
+        }
+    }
+
     private func read(for turns: [Turn], of derivation: Derivation) async throws
         -> [ReadSourceResponse.Partitions]?
     {
@@ -151,12 +173,15 @@ final class SourceFollower {
             topicId: derivation.source.id, firstEpoch: derivation.firstEpoch)
         let isComplete: Bool = derivation.attempt == nil && turns.count == sourceEnds.count
         request.maxWaitMs = isComplete ? Self.waitMs.merging : Self.waitMs.copying
+        // Further pages or partitions may be due.
+        if turns.contains(where: { $0.expired != nil }) { request.maxWaitMs = 0 }
         request.partitions = turns.map { turn in
             ReadSourceRequest.Partitions(
                 index: turn.partition.sourceIndex, leaderEpoch: turn.report.sourceEpoch,
                 offset: min(turn.log.end, turn.log.check?.next ?? turn.log.end).rawValue,
-                committedEnd: turn.report.committedEnd, rowBytes: Int32(clamping: turn.log.rowBytes)
-            )
+                committedEnd: turn.report.committedEnd,
+                rowBytes: Int32(clamping: turn.log.rowBytes),
+                expired: turn.expired ?? [])
         }
         let response: ReadSourceResponse? =
             if link.broker == runner.broker.nodeID {
@@ -273,6 +298,7 @@ final class SourceFollower {
         let troubled: [Turn] = turns.filter { $0.report.problem != nil }
         let raised: [NodeAlert] =
             troubled.compactMap { $0.report.alert(of: derivation) }
+            + turns.compactMap { $0.log.expiry?.alert(of: "\(topic)-\($0.partition.index)") }
             + merger.conclude(partitions.map(\.index), of: derivation)
         context.alerts.set(raised, owner: self, log: context.log)
         if derivation.attempt != nil {

@@ -1,14 +1,17 @@
+import Bytes
 import ClusterBroker
 import ClusterReplication
 import Configuration
 import KafkaMessages
 import KafkaProtocol
 import LogEngine
+import MergeEngines
 import ServiceToolkit
+import Syscalls
 
 /// Answers a ReadSource request with the committed batches of partitions that this broker leads.
 ///
-/// The request also tells an input how far its table has come, so that retention keeps the rest.
+/// The request also tells an input how far its table has come, so that retention keeps the rest, and which rows have expired.
 struct SourceReader {
     private typealias Asked = ReadSourceRequest.Partitions
     private typealias Answer = ReadSourceResponse.Partitions
@@ -29,8 +32,12 @@ struct SourceReader {
         let replicas: [Replica?] = request.partitions.map {
             runner.broker.replica(of: request.topicId, $0.index)
         }
+        var expiredEnds: [Int32: Int64] = [:]
         for case (let replica?, let asked) in zip(replicas, request.partitions) {
             prepare(replica, for: asked)
+            if !asked.expired.isEmpty {
+                expiredEnds[asked.index] = expire(in: replica, asked)?.rawValue
+            }
         }
         try await runner.wait(during: runner.next(Int64(min(request.maxWaitMs, 10_000)))) {
             zip(replicas, request.partitions).contains { replica, asked in
@@ -40,7 +47,8 @@ struct SourceReader {
         var response: ReadSourceResponse = ReadSourceResponse()
         var room: Int = Self.usualBytes
         response.partitions = zip(replicas, request.partitions).map { replica, asked in
-            let answer: Answer = read(replica, for: asked, maxBytes: room)
+            var answer: Answer = read(replica, for: asked, maxBytes: room)
+            answer.expiredEnd = expiredEnds[asked.index] ?? 0
             room -= answer.batches.count
             return answer
         }
@@ -60,6 +68,27 @@ struct SourceReader {
         batches.end(at: resumed)
         // The next request tries again.
         _ = try? batches.append(to: replica, in: ends.epoch, now: runner.broker.wallTime)
+    }
+
+    /// Appends the tombstones of expired rows as a producer would, and returns their end; nil if the input refuses them.
+    private func expire(in replica: Replica, _ asked: Asked) -> Offset? {
+        guard replica.configuration.definition.mergeInput != nil,
+            let ends = replica.leaderEnds, ends.epoch.rawValue == asked.leaderEpoch
+        else { return nil }
+        let now: Timestamp = runner.broker.wallTime
+        var batch: RecordBatchBuilder = RecordBatchBuilder()
+        for row in asked.expired {
+            batch.append(
+                timestamp: now.rawValue, key: row.key, value: nil,
+                headers: ExpiryTombstone.headers(
+                    forRowAt: Offset(rawValue: row.offset), keySchema: row.keySchema))
+        }
+        var buffer: ByteBuffer = ByteBuffer()
+        let header: RecordBatchHeader = batch.finish(into: &buffer)
+        var frame: MutableRawSpan = buffer.mutableBytes
+        return try? replica.append(
+            &frame, batchAt: 0..<header.byteCount, header: header, requiredAcks: -1, now: now
+        ).end
     }
 
     private func read(_ replica: Replica?, for asked: Asked, maxBytes: Int) -> Answer {

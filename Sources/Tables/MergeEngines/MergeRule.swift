@@ -23,7 +23,6 @@ package final class MergeRule {
     private static let columnsHeader: [UInt8] = Array("strom.columns".utf8)
     /// The header of a delete that counts even where deletes are ignored.
     private static let eraseHeader: [UInt8] = Array("strom.erase".utf8)
-    private static let keySchemaHeader: [UInt8] = Array(RecordPart.key.header.utf8)
 
     /// Nil if the engine is not known.
     package init?(
@@ -49,7 +48,7 @@ package final class MergeRule {
         )
     }
 
-    /// Whether the outcome of a change depends on the old row.
+    /// Whether the outcome of a change depends on the old row; that of an ``ExpiryTombstone`` always does.
     package var needsOldRows: Bool { engine != .last }
 
     /// Whether a new row has fields of the old one.
@@ -99,9 +98,35 @@ package final class MergeRule {
     }
 
     /// Merges a change into the old row of its key.
-    package func apply(_ change: borrowing Record, to old: MergedRow) throws -> MergeOutcome {
+    ///
+    /// With `keepsRows`, the outcome has the new row even if the engine needs no old rows.
+    package func apply(_ change: borrowing Record, to old: MergedRow, keepsRows: Bool = false)
+        throws
+        -> MergeOutcome
+    {
+        guard let offset = ExpiryTombstone.offset(in: change) else {
+            return try applyEngine(change, to: old, keepsRows: keepsRows)
+        }
+        guard old.value != nil, old.offset == offset else { return .ignored }
+        let (row, headers): (MergedRow, MergeOutcome.Headers?)
+        switch try applyEngine(change, to: old, keepsRows: keepsRows) {
+        case .ignored: return .ignored
+        case .taken(let new): (row, headers) = (new, nil)
+        case .merged(let new, let own): (row, headers) = (new, own)
+        }
+        return .merged(
+            row,
+            headers: (headers ?? change.headers(without: [])).filter {
+                $0.name != ExpiryTombstone.conditionName
+            })
+    }
+
+    private func applyEngine(_ change: borrowing Record, to old: MergedRow, keepsRows: Bool) throws
+        -> MergeOutcome
+    {
         let ignoresDeletes: Bool = table.deletes == .ignore
-        let new: MergedRow = needsOldRows || ignoresDeletes ? MergedRow(change) : MergedRow()
+        let new: MergedRow =
+            needsOldRows || keepsRows || ignoresDeletes ? MergedRow(change) : MergedRow()
         if ignoresDeletes, try reader.isDelete(new), change.header(named: Self.eraseHeader) == nil {
             return .ignored
         }
@@ -167,7 +192,7 @@ package final class MergeRule {
     /// The names of the fields of a change's key, which its rows may repeat.
     private func keyFields(of change: borrowing Record) throws -> [String] {
         let key: [UInt8] = change.key?.array ?? []
-        let header: [UInt8]? = change.header(named: Self.keySchemaHeader)
+        let header: [UInt8]? = change.header(named: MergedRow.keySchemaHeader)
         do {
             guard let identifier = try SchemaFrame.identifier(of: key, header: header) else {
                 var row: Row = Row()

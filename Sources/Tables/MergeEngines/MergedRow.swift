@@ -13,6 +13,7 @@ package struct MergedRow {
     package var offset: Offset = .none
 
     static let schemaHeader: [UInt8] = Array(RecordPart.value.header.utf8)
+    static let keySchemaHeader: [UInt8] = Array(RecordPart.key.header.utf8)
     static let versionHeader: [UInt8] = Array("strom.version".utf8)
 
     package init(value: [UInt8]? = nil) { self.value = value }

@@ -7,12 +7,17 @@ package struct RowRetention {
     private var ms: Int64?
     /// The limit for each partition.
     private var bytes: Int64?
+    /// Whether the time counts from a row's last change.
+    private let expires: Bool
 
     private static let units: [(name: String, ms: Int64)] = [
         ("day", 86_400_000), ("hour", 3_600_000), ("minute", 60_000), ("second", 1000),
     ]
 
     package init(_ topic: TopicConfiguration) {
+        expires = topic.definition.mergeOptions.expiryMs != nil
+        ms = topic.definition.mergeOptions.expiryMs
+        guard !expires else { return }
         let log: (milliseconds: Int64, bytes: Int64) = topic.retention
         ms = log.milliseconds < 0 ? nil : log.milliseconds
         bytes = log.bytes < 0 ? nil : log.bytes
@@ -29,6 +34,7 @@ package struct RowRetention {
             ms.map { ms in
                 let unit = Self.units.first { ms.isMultiple(of: $0.ms) } ?? ("millisecond", 1)
                 return "for \(ms / unit.ms) \(unit.name)\(ms == unit.ms ? "" : "s")"
+                    + (expires ? " after their last change" : "")
             }, bytes.map { "up to \($0) bytes in each partition" },
         ].compactMap { $0 }
         return .object([

@@ -29,6 +29,7 @@ struct TableReplacement {
     private static let withheld: [String] =
         ImpliedValues.retention + [
             TopicSettings.lakeName, TopicSettings.protectionName, "delete.retention.ms",
+            TopicSettings.expiryName,
         ]
 
     init(_ call: ApiCall) throws {

@@ -150,6 +150,7 @@ struct Comparison {
         case .tier?: return "deletes the records in the object store"
         case .table(let age)?:
             return "deletes the rows of its lake table that are older than \(age) ms"
+        case .expiry(let age)?: return "deletes the rows that do not change for \(age) ms"
         case nil:
             // Brokers do not tell the default that a setting hides, if they have it in another unit.
             let words: [String] = [

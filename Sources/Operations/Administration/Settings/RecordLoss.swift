@@ -12,6 +12,8 @@ package enum RecordLoss: Hashable, Comparable {
     case tier
     /// Rows of the topic's table.
     case table(olderThanMs: Int64)
+    /// Rows of a merged table.
+    case expiry(unchangedForMs: Int64)
 
     /// What a change of settings deletes.
     package static func all(from old: TopicConfiguration, to new: TopicConfiguration)
@@ -35,6 +37,7 @@ package enum RecordLoss: Hashable, Comparable {
         let found: [RecordLoss?] = [
             time.map(Self.time), size.map(Self.size), (replaced ?? tombstones).map(Self.compaction),
             tier.map { _ in .tier }, rows.map(Self.table),
+            lowered { $0.definition.mergeOptions.expiryMs }.map(Self.expiry),
         ]
         return found.compactMap { $0 }
     }
@@ -52,6 +55,8 @@ package enum RecordLoss: Hashable, Comparable {
             case .time(let age), .compaction(let age), .table(let age):
                 self == .compaction(olderThanMs: 0) ? .end : .atOrAfter(max(0, nowMs - age))
             case .size, .tier: .firstLocal
+            // The timestamps of records do not tell when they were merged.
+            case .expiry: .end
             }
         let found = try source.offsets(query, of: Array(ranges.keys))
         var counts: [PartitionName: Int64] = [:]
@@ -78,6 +83,7 @@ package enum RecordLoss: Hashable, Comparable {
             case .compaction: "compaction"
             case .tier: "tier"
             case .table: "table"
+            case .expiry: "expiry"
             }
         return .object([
             ("topic", JSON(topic)), ("cause", .string(cause)), ("records", JSON(known: records)),

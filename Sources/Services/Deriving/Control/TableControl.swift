@@ -106,7 +106,7 @@ final class TableControl: Sendable {
                 throw .invalidRequest("The topic is no merged table, or is still a mirror.")
             }
             if request.action == TableAction.resume.rawValue {
-                progress.resume(derivation, in: &draft, now: now)
+                progress.resume(derivation, in: &draft, now: now, wallTime)
             } else if request.action == TableAction.skip.rawValue {
                 try draft.pass(
                     progress.description(of: topic.id, in: draft.image, now: now), of: derivation)

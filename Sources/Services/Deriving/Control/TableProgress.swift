@@ -139,7 +139,9 @@ struct TableProgress: Sendable {
     }
 
     /// Resumes each stopped partition of a merged table whose end is final.
-    mutating func resume(_ derivation: Derivation, in draft: inout Draft, now: Instant) {
+    mutating func resume(
+        _ derivation: Derivation, in draft: inout Draft, now: Instant, _ wallTime: Timestamp
+    ) {
         for partition in derivation.partitions where draft.room > 0 {
             guard let report = report(of: partition, now: now), report.isStopped, report.isSettled
             else { continue }
@@ -148,6 +150,10 @@ struct TableProgress: Sendable {
                 lossCount: partition.source.lossCount,
                 offset: max(report.committedEnd, report.sourceEnd))
             draft.set(.resumption(resumption, partition: partition.index), of: derivation.source)
+            // The lost changes may have renewed rows, and may be sent again.
+            if derivation.topic.definition.expiresRows {
+                draft.set(.expiryStart(milliseconds: wallTime.rawValue), of: derivation.topic)
+            }
         }
     }
 

@@ -18,6 +18,9 @@ struct MergedPage {
     /// The last row of each key that has changed; nil if the engine keeps no rows.
     var rows: [KeyHash: MergedRow]? = [:]
     var changeCount: Int = 0
+    /// How many rows have expired, and whether the page has a tombstone for that, even one that has come too late.
+    var expiredCount: Int = 0
+    var hasExpiry: Bool = false
     var skipped: SkippedChanges?
     /// The change before which the page has ended, because the table has `strom.merge.errors=stop`.
     var obstacle: SkippedChanges?
@@ -95,7 +98,10 @@ final class ChangeMerger {
             _ = try await loadSchemas(for: rule)
         }
         rule?.rule.expireSchemas()
-        guard !pages.isEmpty, rule?.rule.needsOldRows == true else { return OldRows() }
+        let pages: [SourcePage] = pages.filter {
+            rule?.rule.needsOldRows == true || $0.log.expectsExpiry
+        }
+        guard !pages.isEmpty else { return OldRows() }
         let now: Instant = runner.now
         let ready: [SourcePage] = pages.filter {
             resting[$0.partition] ?? now <= now && $0.log.knowsOldRows
@@ -157,6 +163,7 @@ final class ChangeMerger {
                 merged = MergedPage()
             }
             if let obstacle = merged.obstacle { obstacles[partition] = obstacle }
+            page.log.expectsExpiry = merged.hasExpiry
         }
         if batches.next == page.log.end {
             if merged.obstacle != nil {
@@ -180,11 +187,16 @@ final class ChangeMerger {
     ) throws(ReadError) -> Bool {
         precondition(
             batches.next == page.log.end && merged.changeCount == 0, "a page is merged twice")
-        let needsOldRows: Bool = rule.needsOldRows
+        let needsOldRows: Bool = rule.needsOldRows || page.log.expectsExpiry
+        let changeTime: ChangeTime? =
+            rule.table.expiresRows ? ChangeTime(milliseconds: runner.broker.wallTime.rawValue) : nil
         if !needsOldRows { merged.rows = nil }
         var lacksSchema: Bool = false
         let next: Offset = try page.read { record, header, offset in
             guard batches.byteCount < Self.maxPageBytes else { return false }
+            let isExpiry: Bool = ExpiryTombstone.offset(in: record) != nil
+            if isExpiry { merged.hasExpiry = true }
+            guard needsOldRows || !isExpiry else { return false }
             var key: KeyHash?
             var before: MergedRow = MergedRow()
             if needsOldRows {
@@ -198,7 +210,9 @@ final class ChangeMerger {
             let time: Int64 = header.timestamp(ofDelta: record.timestampDelta)
             do {
                 var row: MergedRow? = batches.add(
-                    try rule.apply(record, to: before), of: record, at: offset, timestamp: time)
+                    try rule.apply(record, to: before, keepsRows: needsOldRows), of: record,
+                    at: offset, timestamp: time, changeTime)
+                if isExpiry, row != nil { merged.expiredCount += 1 }
                 row?.offset = offset
                 if let key, let row { merged.rows?[key] = row }
             } catch let error as DataError {
@@ -223,7 +237,9 @@ final class ChangeMerger {
     /// Counts the changes of a page whose rows were appended.
     func noteAppend(of merged: MergedPage, from page: SourcePage, of input: MergeInput) {
         page.log.note(changeCount: merged.changeCount)
-        context.count(changes: merged.changeCount, skipped: Int(merged.skipped?.count ?? 0))
+        context.count(
+            changes: merged.changeCount, skipped: Int(merged.skipped?.count ?? 0),
+            expired: merged.expiredCount)
         if let skipped = merged.skipped { notes.add(skipped, in: page.partition, input) }
     }
 }
@@ -231,18 +247,25 @@ final class ChangeMerger {
 extension DerivedBatches {
     /// Adds the record that a change has led to, and returns the new row; nil if the old row stays.
     fileprivate mutating func add(
-        _ outcome: MergeOutcome, of change: borrowing Record, at offset: Offset, timestamp: Int64
+        _ outcome: MergeOutcome, of change: borrowing Record, at offset: Offset, timestamp: Int64,
+        _ time: ChangeTime?
     ) -> MergedRow? {
         switch outcome {
         case .ignored: return nil
         case .taken(let row):
-            add(like: change, at: offset, timestamp: timestamp, value: change.value)
+            if let time, change.value != nil {
+                add(
+                    like: change, at: offset, timestamp: timestamp, value: change.value,
+                    headers: time.headers(nil, of: change), further: time.header)
+            } else {
+                add(like: change, at: offset, timestamp: timestamp, value: change.value)
+            }
             return row
         case .merged(let row, let headers):
             if let value = row.value {
                 unsafe add(
                     like: change, at: offset, timestamp: timestamp, value: value.span.bytes,
-                    headers: headers)
+                    headers: time?.headers(headers, of: change) ?? headers, further: time?.header)
             } else {
                 add(like: change, at: offset, timestamp: timestamp, value: nil, headers: headers)
             }

@@ -69,6 +69,7 @@ struct OldRows {
                             return
                         }
                     }
+                    row.offset = Offset(rawValue: hit.offset)
                 }
                 hits = hits.drop { $0.keyIndex == number }
                 byteCount += row.byteCount

@@ -17,7 +17,7 @@ function unitsOf(name) {
 
 /** The values that have a word. @param {string} name @returns {[word: string, value: string][]} */
 function wordsOf(name) {
-    const unlimited = /(?<!delete\.|snapshot\.)retention\.\w+$/.test(name) ? "-1" : LARGEST;
+    const unlimited = /(?<!delete\.|snapshot\.)retention\.\w+$|merge\.expiry/.test(name) ? "-1" : LARGEST;
     return name.includes("local.retention")
         ? [["unlimited", "-1"], ["as retention", "-2"]]
         : [["unlimited", unlimited]];

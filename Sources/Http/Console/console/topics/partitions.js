@@ -20,6 +20,7 @@ export const traits = ({ configs, defined }) => [
     configs?.["strom.lake"] && badge("lake table"),
     configs?.["strom.index"] && badge("indexed"),
     configs?.["strom.merge"] && badge("merged"),
+    Number(configs?.["strom.merge.expiry.ms"]) > 0 && badge("rows expire"),
     (defined || configs?.["strom.table.definition"]) && badge("made by Flink"),
 ];
 

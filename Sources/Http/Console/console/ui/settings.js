@@ -15,8 +15,9 @@ const CAUSES = {
     compaction: "unless the last of their key",
     tier: "only in the object store",
     table: "old rows of its lake table",
+    expiry: "rows that do not change within that time",
 };
-const DELETING = /retention|cleanup\.policy|compaction\.lag|^remote\.|^strom\.lake/;
+const DELETING = /retention|expiry\.ms|cleanup\.policy|compaction\.lag|^remote\.|^strom\.lake/;
 
 /** @param {Api.RecordLoss[]} losses of one topic overlap, unless they are of its table */
 function amount(losses) {

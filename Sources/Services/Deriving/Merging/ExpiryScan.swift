@@ -1,0 +1,171 @@
+import ClusterBroker
+import ClusterMetadata
+import ClusterReplication
+import Configuration
+import KafkaMessages
+import KafkaProtocol
+import KeyIndex
+import MergeEngines
+import ServiceToolkit
+import Spooling
+import Syscalls
+import Telemetry
+
+/// Finds the expired rows of one partition of a merged table.
+///
+/// A log has its rows in the order of their last changes. So the scan reads from the log's start to the first row that is
+/// not due, and then reads nothing until that row is. The rows behind it cost nothing, however many there are. Of the rows
+/// that are due, it reports those that the index knows as current, and the input's leader writes their tombstones.
+///
+/// Each row before ``next`` has been replaced or deleted, or is ``postponed``. A tombstone that comes twice or too late is
+/// harmless (``ExpiryTombstone``), so nothing is stored, and a new leader begins at the start.
+final class ExpiryScan {
+    typealias Row = ReadSourceRequest.Partitions.Expired
+
+    /// The rows that are due in a page of the log.
+    private struct Page {
+        var rows: [Row] = []
+        var next: Offset
+        /// Whether a row that is not due has ended it.
+        var isLast: Bool = false
+    }
+
+    private var next: Offset = .zero
+    /// When the row at ``next`` was changed, if the scan has stopped there.
+    private var changedMs: Int64 = .min
+    /// The first of the rows that were passed because their times lie in the future, and the earliest of those times.
+    private var postponed: (offset: Offset, changedMs: Int64)?
+    /// Where the scan goes on once the rows that it has reported are deleted.
+    private var reportedEnd: Offset = .zero
+    /// The end of their tombstones in the input, which only that leader epoch vouches for.
+    private var tombstones: (end: Offset, epoch: LeaderEpoch)?
+    private var pausedUntil: Instant?
+    /// When this leader last merged rows without their times; it learns of an expiry a moment after the controller.
+    private let untimedMs: Int64
+    /// Why the scan cannot go on until an operator acts.
+    private var problem: String?
+
+    private static let pageBytes: Int = 128 << 10
+    /// The tombstones of a page are one batch, in which each takes at most this much besides its key.
+    private static let tombstoneBytes: Int = 128
+    /// Rows that fall due within this time are deleted together, and a failed step is repeated after it.
+    private static let pauseMs: Int64 = 1000
+    /// A time that is further ahead comes from a wrong clock, and must not hold up the rows behind it.
+    private static let maxSkewMs: Int64 = 60_000
+
+    init(after log: DerivedLog) { untimedMs = log.appendedAt?.rawValue ?? .min }
+
+    /// Takes a step if one is due, and returns the rows to delete; nil if it has read nothing.
+    func step(
+        in log: DerivedLog, _ partition: Derivation.Partition, of table: TopicImage,
+        _ runner: ServiceRunner
+    ) async throws -> [Row]? {
+        if let tombstones {
+            let isKept: Bool = tombstones.epoch == partition.source.leaderEpoch
+            guard !isKept || log.end >= tombstones.end else { return nil }
+            if isKept { next = reportedEnd }
+            self.tombstones = nil
+        }
+        let nowMs: Int64 = runner.broker.wallTime.rawValue
+        guard let expiryMs = table.definition.mergeOptions.expiryMs,
+            let startMs = table.definition.state.expiryStartMs,
+            case let limitMs = nowMs - expiryMs, max(startMs, untimedMs) <= limitMs,
+            pausedUntil ?? runner.now <= runner.now
+        else { return nil }
+        if let postponed, postponed.changedMs <= limitMs {
+            (next, changedMs, self.postponed) = (postponed.offset, .min, nil)
+        }
+        guard changedMs <= limitMs, next < log.committedEnd else { return nil }
+        pausedUntil = runner.now.advanced(byMilliseconds: Self.pauseMs)
+        do {
+            var page: Page = try read(log, dueUpTo: limitMs, nowMs: nowMs)
+            try await keepCurrentRows(of: &page, in: log, partition.index, of: table, runner)
+            problem = nil
+            if page.next > next, !page.isLast { pausedUntil = nil }
+            if page.rows.isEmpty { next = page.next } else { reportedEnd = page.next }
+            return page.rows
+        } catch let error as ReadError {
+            problem = error.isRetriable ? nil : error.cause
+            return nil
+        }
+    }
+
+    /// Notes where the tombstones of the last step end in the input; zero if its leader may not have written them.
+    func note(tombstonesEnd end: Offset, in epoch: LeaderEpoch, now: Instant) {
+        if end > .zero {
+            tombstones = (end, epoch)
+        } else {
+            pausedUntil = now.advanced(byMilliseconds: Self.pauseMs)
+        }
+    }
+
+    /// Returns the alert of the partition with this name; nil unless the scan needs an operator.
+    func alert(of name: String) -> NodeAlert? {
+        problem.map {
+            NodeAlert(
+                .failingMerge, subject: "expiry of \(name)",
+                problem: "the rows of \(name) do not expire: \($0)",
+                advice: "Changes are still merged. Remove the cause, and the broker goes on.")
+        }
+    }
+
+    /// Reads from ``next`` on; a row without a time is older than the table's expiry, and so is due.
+    private func read(_ log: DerivedLog, dueUpTo limitMs: Int64, nowMs: Int64) throws(ReadError)
+        -> Page
+    {
+        next = max(next, log.replica.leaderEnds?.start ?? next)
+        let records: CommittedPage = try CommittedPage(
+            log.replica.readCommitted(at: next, in: log.epoch, maxBytes: Self.pageBytes))
+        var page: Page = Page(next: log.committedEnd)
+        guard !records.isAtEnd else { return page }
+        var room: Int = min(Self.pageBytes, log.replica.configuration.maxMessageBytes)
+        page.next = try records.forEachRecord(from: next) { record, _, offset in
+            guard record.value != nil, let key = record.key else { return true }
+            let timeMs: Int64 = ChangeTime.milliseconds(of: record) ?? .min
+            if timeMs > nowMs + Self.maxSkewMs {
+                postponed = (postponed?.offset ?? offset, min(postponed?.changedMs ?? .max, timeMs))
+                return true
+            }
+            guard timeMs <= limitMs else {
+                page.isLast = true
+                // Rows before it may have to be reported again, so the scan must not sleep past them.
+                if page.rows.isEmpty { changedMs = timeMs }
+                return false
+            }
+            room -= key.byteCount + Self.tombstoneBytes
+            guard room >= 0 || page.rows.isEmpty else { return false }
+            page.rows.append(
+                Row(
+                    key: key.array, keySchema: ExpiryTombstone.keySchema(of: record),
+                    offset: offset.rawValue))
+            return true
+        }.next
+        return page
+    }
+
+    /// Removes the rows that later ones have replaced, and ends the page where the index's answer ends.
+    private func keepCurrentRows(
+        of page: inout Page, in log: DerivedLog, _ index: Int32, of table: TopicImage,
+        _ runner: ServiceRunner
+    ) async throws {
+        guard !page.rows.isEmpty else { return }
+        // A lookup would wait for the index, and hold up the merging.
+        guard
+            runner.broker.service(IndexService.self)?.isReady([index], of: table, on: runner.broker)
+                == true
+        else { throw ReadError.transient("its index is being built") }
+        let current: OldRows = try await OldRows(
+            of: page.rows.map(\.key), in: [index: log], of: table.name, readsTombstones: false,
+            runner)
+        if let failure = current.failure { throw failure }
+        var kept: [Row] = []
+        for row in page.rows {
+            guard let found = current.rows[KeyHash(inProcessOf: row.key)] else {
+                (page.next, page.isLast) = (Offset(rawValue: row.offset), false)
+                break
+            }
+            if found.offset.rawValue == row.offset { kept.append(row) }
+        }
+        page.rows = kept
+    }
+}
