@@ -36,7 +36,7 @@ extension AskLake {
                 $0.tables.removeAll { !visible.contains($0.topic) || hidden.contains($0.name) }
             }
         }
-        if question == .delete {
+        if question == .delete || question == .hide {
             var reading = AskLakeRequest(.verify, table: request.table, timeoutMs: 0)
             if let refusal = authorize(&reading, access) { return refusal }
         }
@@ -44,10 +44,10 @@ extension AskLake {
             switch question {
             case .status: .describe(.topic)
             case .settle: .alter(.topic)
-            case .drop, .delete: .delete(.topic)
+            case .drop, .delete, .hide: .delete(.topic)
             default: .read(.topic)
             }
-        let namesTopic: Bool = [.flush, .settle, .retiredKeys].contains(question)
+        let namesTopic: Bool = [.flush, .settle, .retiredKeys, .hide].contains(question)
         let table = namesTopic ? nil : tables.named(request.table)
         let names = table?.resourceNames(in: image) ?? [request.table]
         let isAllowed = names.allSatisfy { access.allows(permission, $0) }

@@ -34,6 +34,8 @@ enum DescribeTable: Api {
             entry.cleanedInTier = log?.cleanedInTier.rawValue ?? 0
             return entry
         }
+        response.deletionsRevision = topic.deletedRows.revision
+        if request.asksForDeletions { response.deletions = topic.deletedRows.bytes }
         guard request.asksForWrites, let index = broker.service(IndexService.self) else {
             return .reply(context.reply(response))
         }
@@ -43,9 +45,13 @@ enum DescribeTable: Api {
         kept.forgetClient()
         return context.waitForAnswer(DescribeTableResponse.self, within: 2 * IndexService.writesMs)
         {
-            [response] respond in
-            index.findWrites(of: topic, on: broker.core) {
-                respond(response.with($0, problem: $1, listsTransactions: listsTransactions))
+            [response, core = broker.core] respond in
+            index.findWrites(of: topic, on: core) {
+                var answer: DescribeTableResponse = response.with(
+                    $0, problem: $1, listsTransactions: listsTransactions)
+                // A replacement whose rows are among the writes was pending before.
+                answer.deletionsRevision = core.image.topics[topic.id]?.deletedRows.revision ?? 0
+                respond(answer)
             }
         } reply: {
             kept.reply($0 ?? DescribeTableResponse(.requestTimedOut))

@@ -133,6 +133,8 @@ package struct RecordPosition: Equatable, Sendable {
     /// Nil unless the reader has asked for marks.
     package fileprivate(set) var uncommitted: Uncommitted?
     package let leaderEpoch: LeaderEpoch
+    /// The producer of its batch, if a fetch has brought the record.
+    package fileprivate(set) var producerID: ProducerID?
 
     package init(
         offset: Offset, timestamp: Int64, hasAppendTime: Bool, leaderEpoch: LeaderEpoch
@@ -355,6 +357,7 @@ package struct FetchedRecords: ~Copyable {
                         hasAppendTime: header.attributes.usesLogAppendTime,
                         leaderEpoch: header.leaderEpoch)
                     place.uncommitted = mark
+                    place.producerID = header.producerID
                     guard place.offset >= position else { return true }
                     let isWanted = place.offset < wanted.upperBound
                     position = isWanted ? place.offset.advanced(by: 1) : wanted.upperBound

@@ -34,11 +34,13 @@ package enum LakeOperation: Int8, Sendable {
     case retiredKeys
     /// Asks a leader for the rows of the first records in a range of offsets, as it would write them now.
     case sample
+    /// Takes records whose rows were erased from the readers of rows, who also read the log.
+    case hide
 
     /// Whether only brokers may request it.
     package var isOfBrokers: Bool {
         switch self {
-        case .status, .flush, .verify, .drop, .settle, .delete, .retiredKeys: false
+        case .status, .flush, .verify, .drop, .settle, .delete, .retiredKeys, .hide: false
         case .listOffsets, .write, .offsets, .precheck, .upsert, .values, .keys, .sample: true
         }
     }

@@ -11,6 +11,8 @@ package struct TopicState: Sendable, Equatable {
     package private(set) var hadErasures: Bool = false
     /// Nil unless a rescaling of the topic was ever begun.
     package var scaling: TopicScaling?
+    /// Nil unless rows of the topic were ever deleted.
+    package private(set) var deletedRows: DeletedRows?
     /// When a merged table began to expire rows, in milliseconds since 1970; the rows that it had then count as changed at that time.
     package private(set) var expiryStartMs: Int64?
 
@@ -33,6 +35,7 @@ package struct TopicState: Sendable, Equatable {
         divergedKeys = DivergedKeys(overrides[Self.divergedKeysName])
         hadErasures = overrides[Self.erasedName] != nil
         scaling = TopicScaling(overrides: overrides)
+        deletedRows = DeletedRows(overrides: overrides)
         expiryStartMs = overrides[Self.expiryStartName].flatMap { Int64($0) }
     }
 

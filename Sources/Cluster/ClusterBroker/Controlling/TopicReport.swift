@@ -14,6 +14,8 @@ package enum TopicReport: Sendable {
     case divergedKeys(DivergedKeys)
     /// A statement has registered the table's columns.
     case declaredVersion(DeclaredVersion, topicID: Uuid)
+    /// A statement has deleted rows, or a replacement has ended.
+    case deletedRows(DeletedRows, topicID: Uuid)
     /// A hash that fits all keys of a created table.
     case hash(KeyPartitioner)
     /// The form that a table's first key has, or that all its keys have.
@@ -48,16 +50,23 @@ package enum TopicReport: Sendable {
         }
     }
 
-    fileprivate var config: (name: String, value: String) {
+    fileprivate func request(about topic: String) -> IncrementalAlterConfigsRequest {
+        let config: (name: String, value: String)
         switch self {
-        case .divergedKeys(let keys): (TopicState.divergedKeysName, keys.text ?? "0,0")
-        case .declaredVersion(let version, let id): (Self.versionName, "\(id) \(version.text)")
-        case .hash(let hash): (Self.hashName, hash.rawValue)
-        case .keyForm(let text): (Self.keyFormName, text)
+        case .deletedRows(let rows, let id): return .init(storing: rows, of: topic, id: id)
+        case .divergedKeys(let keys): config = (TopicState.divergedKeysName, keys.text ?? "0,0")
+        case .declaredVersion(let version, let id):
+            config = (Self.versionName, "\(id) \(version.text)")
+        case .hash(let hash): config = (Self.hashName, hash.rawValue)
+        case .keyForm(let text): config = (Self.keyFormName, text)
         case .unmarkedTable(let keepsRetention):
-            (Self.tableName, keepsRetention ? "retention" : "true")
-        case .allTablesMarked: (Self.tableName, "false")
+            config = (Self.tableName, keepsRetention ? "retention" : "true")
+        case .allTablesMarked: config = (Self.tableName, "false")
         }
+        let resource: IncrementalAlterConfigsRequest.Resources = .init(
+            resourceType: ConfigResource.topic(topic).kind.rawValue, resourceName: topic,
+            configs: [.init(name: config.name, value: config.value)])
+        return .init(resources: [resource])
     }
 }
 
@@ -78,21 +87,20 @@ extension BrokerCore {
             _ = try? controller.record(report, of: topic, now: wallTime)
             return
         }
-        let change: IncrementalAlterConfigsRequest.Resources.Configs = .init(
-            name: report.config.name, value: report.config.value)
-        let resource: IncrementalAlterConfigsRequest.Resources = .init(
-            resourceType: ConfigResource.topic(topic).kind.rawValue, resourceName: topic,
-            configs: [change])
-        let request: IncrementalAlterConfigsRequest = .init(resources: [resource])
-        askController(request) { _ in }
+        askController(report.request(about: topic)) { _ in }
     }
 }
 
 extension IncrementalAlterConfigsRequest {
     /// Nil unless it is a broker's report about a topic.
     package var topicReport: (topic: String, report: TopicReport)? {
-        guard !validateOnly, resources.count == 1, resources[0].configs.count == 1,
-            resources[0].resourceType == ConfigResource.topic("").kind.rawValue,
+        guard !validateOnly, resources.count == 1,
+            resources[0].resourceType == ConfigResource.topic("").kind.rawValue
+        else { return nil }
+        if let (rows, id) = deletedRows {
+            return (resources[0].resourceName, .deletedRows(rows, topicID: id))
+        }
+        guard resources[0].configs.count == 1,
             let report = TopicReport(
                 name: resources[0].configs[0].name, value: resources[0].configs[0].value)
         else { return nil }
@@ -115,6 +123,8 @@ extension Controller {
                 case .divergedKeys: break
                 case .declaredVersion(let version, let id):
                     if id == known.id { draft.declare(version, of: known) }
+                case .deletedRows(let rows, let id):
+                    if id == known.id { draft.store(rows, of: known) }
                 case .hash(let hash): draft.imply(hash: hash.rawValue, for: known)
                 case .keyForm(let text): draft.note(keyForm: text, of: known)
                 case .unmarkedTable(let keeps): draft.markTable(known, keepsRetention: keeps)

@@ -19,6 +19,12 @@ extension TopicRules {
             !new.definition.keepsChanges || change.asksForCompaction,
             "\(TopicSettings.changesName)=true needs cleanup.policy=compact on the topic, without delete"
         )
+        // A deleted record would still replace the row of its key.
+        try require(
+            change.old?.isKeyed != false || !new.isKeyed
+                || change.old?.definition.state.deletedRows?.revision ?? 0 == 0,
+            "rows of \(change.topic) were deleted, so it cannot get a primary key. Copy its rows into a new table"
+        )
         try checkMerging(change)
         try checkExpiry(new.definition)
         try checkFixedKeys(change)

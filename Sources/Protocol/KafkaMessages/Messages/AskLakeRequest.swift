@@ -18,10 +18,12 @@ package struct AskLakeRequest: RequestMessage {
     package var order: Order = Order()
     package var deletion: Deletion = Deletion()
     package var awaitsDefaults: Bool = false
+    package var hiddenRecords: [UInt8] = []
+    package var deletionsRevision: Int64 = 0
 
     package init() {}
 
-    package init(question: Int8 = 0, table: String = "", timeoutMs: Int32 = 0, isForwarded: Bool = false, topicId: Uuid = .zero, partitions: [Partitions] = [], order: Order = Order(), deletion: Deletion = Deletion(), awaitsDefaults: Bool = false) {
+    package init(question: Int8 = 0, table: String = "", timeoutMs: Int32 = 0, isForwarded: Bool = false, topicId: Uuid = .zero, partitions: [Partitions] = [], order: Order = Order(), deletion: Deletion = Deletion(), awaitsDefaults: Bool = false, hiddenRecords: [UInt8] = [], deletionsRevision: Int64 = 0) {
         self.question = question
         self.table = table
         self.timeoutMs = timeoutMs
@@ -31,6 +33,8 @@ package struct AskLakeRequest: RequestMessage {
         self.order = order
         self.deletion = deletion
         self.awaitsDefaults = awaitsDefaults
+        self.hiddenRecords = hiddenRecords
+        self.deletionsRevision = deletionsRevision
     }
 
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
@@ -46,6 +50,8 @@ package struct AskLakeRequest: RequestMessage {
             switch tag {
             case 0: deletion = Deletion(fieldsFrom: &reader, version: version)
             case 1: awaitsDefaults = reader.bool()
+            case 2: hiddenRecords = reader.bytes(true)
+            case 3: deletionsRevision = reader.int64()
             default: break
             }
         }
@@ -68,6 +74,16 @@ package struct AskLakeRequest: RequestMessage {
         if awaitsDefaults {
             writer.begin(1, &tags)
             writer.bool(awaitsDefaults)
+            writer.end(&tags)
+        }
+        if !hiddenRecords.isEmpty {
+            writer.begin(2, &tags)
+            writer.bytes(hiddenRecords, true)
+            writer.end(&tags)
+        }
+        if deletionsRevision != 0 {
+            writer.begin(3, &tags)
+            writer.int64(deletionsRevision)
             writer.end(&tags)
         }
     }

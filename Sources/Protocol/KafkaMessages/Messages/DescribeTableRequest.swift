@@ -11,12 +11,14 @@ package struct DescribeTableRequest: RequestMessage {
 
     package var topic: String = ""
     package var asksForWrites: Bool = false
+    package var asksForDeletions: Bool = false
 
     package init() {}
 
-    package init(topic: String = "", asksForWrites: Bool = false) {
+    package init(topic: String = "", asksForWrites: Bool = false, asksForDeletions: Bool = false) {
         self.topic = topic
         self.asksForWrites = asksForWrites
+        self.asksForDeletions = asksForDeletions
     }
 
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
@@ -25,6 +27,7 @@ package struct DescribeTableRequest: RequestMessage {
         while let tag = reader.next(&tags) {
             switch tag {
             case 0: asksForWrites = reader.bool()
+            case 1: asksForDeletions = reader.bool()
             default: break
             }
         }
@@ -36,6 +39,11 @@ package struct DescribeTableRequest: RequestMessage {
         if asksForWrites {
             writer.begin(0, &tags)
             writer.bool(asksForWrites)
+            writer.end(&tags)
+        }
+        if asksForDeletions {
+            writer.begin(1, &tags)
+            writer.bool(asksForDeletions)
             writer.end(&tags)
         }
     }

@@ -12,14 +12,18 @@ package struct DescribeTableResponse: ResponseMessage {
     package var apiUrl: String = ""
     package var partitions: [Partitions] = []
     package var errorMessage: String? = nil
+    package var deletionsRevision: Int64 = 0
+    package var deletions: [UInt8] = []
 
     package init() {}
 
-    package init(errorCode: Int16 = 0, apiUrl: String = "", partitions: [Partitions] = [], errorMessage: String? = nil) {
+    package init(errorCode: Int16 = 0, apiUrl: String = "", partitions: [Partitions] = [], errorMessage: String? = nil, deletionsRevision: Int64 = 0, deletions: [UInt8] = []) {
         self.errorCode = errorCode
         self.apiUrl = apiUrl
         self.partitions = partitions
         self.errorMessage = errorMessage
+        self.deletionsRevision = deletionsRevision
+        self.deletions = deletions
     }
 
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
@@ -30,6 +34,8 @@ package struct DescribeTableResponse: ResponseMessage {
         while let tag = reader.next(&tags) {
             switch tag {
             case 0: errorMessage = reader.optionalString(true, nullable: true)
+            case 1: deletionsRevision = reader.int64()
+            case 2: deletions = reader.bytes(true)
             default: break
             }
         }
@@ -43,6 +49,16 @@ package struct DescribeTableResponse: ResponseMessage {
         if errorMessage != nil {
             writer.begin(0, &tags)
             writer.optionalString(errorMessage, true, nullable: true)
+            writer.end(&tags)
+        }
+        if deletionsRevision != 0 {
+            writer.begin(1, &tags)
+            writer.int64(deletionsRevision)
+            writer.end(&tags)
+        }
+        if !deletions.isEmpty {
+            writer.begin(2, &tags)
+            writer.bytes(deletions, true)
             writer.end(&tags)
         }
     }
