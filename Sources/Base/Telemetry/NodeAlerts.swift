@@ -72,6 +72,8 @@ package struct NodeAlert: Sendable, Equatable {
         case differingCopy
         /// A running `strom mirror` reports that its copies are less protected than their originals, or lack records.
         case unsafeCopy
+        /// The cluster refuses writes, because a switch to its standby or its reuse as a standby has not ended.
+        case closedCluster
         /// A share group cannot write its dead letters or its state.
         case failingQueue
         /// The state of a share group with members is lost, or cannot be initialized.

@@ -162,6 +162,7 @@ package final class LocalBroker: Sendable {
             inSync.tasks, ControllerTasks.forLeaders(core), assignments.tasks,
             elections.tasks, OverruledSettings.tasks(of: core), ForgottenThrottles.tasks(of: core),
             NeglectedReplicas(core).tasks, ControllerTasks.forClosings(core),
+            ControllerTasks.forClosure(core),
             MissingCredentials.tasks(of: core), shareStates.tasks, shareGroups.tasks, commits.tasks,
             CordonReporter.tasks(of: core), refusedProducers.tasks, ControllerTasks.forLevel(core),
         ]

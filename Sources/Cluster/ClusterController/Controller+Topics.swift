@@ -104,6 +104,7 @@ extension Draft {
         try checkName(topic.name)
         let overrides = try rules.overrides(ofNew: topic.name, topic.configs)
         let definition: TopicDefinition = TopicDefinition(ImpliedValues.applied(to: overrides))
+        try checkClosure(against: .creation(of: topic.name, isCopy: definition.isMirror))
         let backing: PartitionBacking = PartitionBacking(definition)
         let replicas =
             topic.assignments.isEmpty
@@ -315,6 +316,7 @@ extension Draft {
     /// Why no more may be deleted now, if so.
     private mutating func refusal(toDelete topic: TopicImage?) -> ClusterError? {
         do throws(ClusterError) {
+            try checkClosure(against: .deletion)
             try allowance.take(topic?.allPartitions.count ?? 0)
             return nil
         } catch {

@@ -21,6 +21,7 @@ extension Draft {
             !TopicDefinition(values.reduce(into: image.overrides(of: resource)) { $0[$1.0] = $1.1 })
                 .isMirror
         else { return nil }
+        try checkClosure(against: .opening)
         // The change is one batch, so a topic of any size gets a batch to itself.
         guard records.isEmpty || 2 * topic.partitions.count < room else {
             throw .policyViolation("Excessively large number of changes per request.")
@@ -30,6 +31,7 @@ extension Draft {
 
     /// Makes each partition begin a new leader epoch, which is the first with records of this cluster.
     mutating func open(_ topic: TopicImage, now: Timestamp) {
+        if image.closure?.phase == .standby { add(ClusterClosure.record(nil)) }
         // The other cluster may have been too old to mark its tables.
         if topic.name == SchemasTopic.name { setHasUnmarkedTables(true) }
         guard image.overrides(of: .topic(topic.name))[TopicSettings.mirrorName] == nil else {

@@ -18,6 +18,7 @@ extension Replica {
         let (start, loops) = try state.withLock { state throws(ReplicaError) in
             try state.checkLeading()
             try state.checkWritable(by: .coordinator)
+            if !followsSource { try state.checkUnclosed() }
             try state.raiseStart(
                 to: offset ?? state.highWatermark,
                 isForced: followsSource && state.configuration.definition.isMirror)

@@ -5,7 +5,7 @@ package import KafkaProtocol
 import LogEngine
 package import Syscalls
 
-/// Whose records a partition takes, if it belongs to a merged table or to a topic that was rescaled.
+/// Whose records a partition takes, if it belongs to a merged table, a topic that was rescaled, or a closed cluster.
 enum WriteAdmission: Equatable {
     /// Any producer's.
     case open
@@ -13,6 +13,8 @@ enum WriteAdmission: Equatable {
     case derived
     /// None for now: it is a parent during a switch, or an input that has lost records.
     case paused
+    /// None, not even a coordinator's: the cluster is closed (`Replica+Closure`).
+    case closed
     /// Any producer's, once this input has reached the offset up to which its table was merged.
     case from(Offset)
     /// Those of producers whose keys were checked for this number of partitions, from where a child's copies end.
@@ -159,7 +161,7 @@ extension Replica.State {
         let isTaken: Bool =
             switch writeAdmission {
             case .open: true
-            case .derived, .paused: false
+            case .derived, .paused, .closed: false
             case .from(let offset): log?.endOffset ?? .zero >= offset
             case .placed(let present, _): count ?? present == present
             }

@@ -127,6 +127,7 @@ extension Replica.State {
         try checkLeading()
         try checkWritable(by: origin)
         if configuration.definition.isMirror { return try leadMirror(origin) }
+        if case .closed = writeAdmission, let answer = try leadClosed(header) { return answer }
         if origin == .client {
             try checkOpen(isTransactional: header.isTransactional)
             try checkWriteAdmission(knownPartitionCount: knownPartitionCount, now: now)

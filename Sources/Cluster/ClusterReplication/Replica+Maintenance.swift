@@ -15,7 +15,8 @@ extension Replica {
     /// - Returns: what has to be done before this broker can lead.
     @discardableResult
     package func applyPartitionChange(
-        _ image: PartitionImage, on broker: Int32, _ configuration: TopicConfiguration
+        _ image: PartitionImage, on broker: Int32, _ configuration: TopicConfiguration,
+        closure: ClusterClosure? = nil
     ) -> Truncation? {
         let beginning = state.withLock { state in
             state.configure(configuration)
@@ -25,8 +26,11 @@ extension Replica {
             }
             state.openedEpoch = image.openedEpoch
             let wasPaused: Bool = state.writeAdmission == .paused
-            state.writeAdmission = WriteAdmission(
-                configuration, of: partition.partition.rawValue, image)
+            state.closure = closure
+            // Transactions must be able to end in a closed cluster.
+            state.writeAdmission =
+                closure?.freezesLogs == true && partition.topic != TopicName.transactionState
+                ? .closed : WriteAdmission(configuration, of: partition.partition.rawValue, image)
             state.isShared = image.replicas.count > 1
             state.isRecovering = image.leaderRecoveryState == PartitionImage.isRecovering
             state.minInsyncReplicas = image.minInSync(configuration.minInsyncReplicas)

@@ -1,4 +1,5 @@
 package import Bytes
+import ClusterMetadata
 package import Configuration
 package import EventLoop
 package import KafkaProtocol
@@ -34,6 +35,7 @@ import Syscalls
 /// - `Replica+Transactions`: the producers that the log knows
 /// - `Replica+Repair`: damaged batches that another broker has whole
 /// - `Replica+Quorum`: the metadata log, where Raft decides what is committed
+/// - `Replica+Closure`: the refusals of a cluster that is closed for a switch
 /// - `Replica+Mirroring`: copies of another cluster's batches, and the first own batch after them
 /// - `Replica+Deriving`: merged tables and the children of a rescaling, and the logs that they are derived from
 /// - `Replica+Moving`: another data directory
@@ -73,6 +75,7 @@ package final class Replica: Sendable {
         var mergedEnd: Offset = .zero
         var mergedRowBytes: Int = 0
         var writeAdmission: WriteAdmission = .open
+        var closure: ClusterClosure?
         /// Whether a rescaling of the topic was ever begun; the reads of other topics look no further.
         var hasScaling: Bool
         /// Compaction has removed the moved keys of a rescaling to so many partitions, up to an offset.

@@ -1,3 +1,4 @@
+package import ClusterMetadata
 package import KafkaProtocol
 package import LogEngine
 
@@ -17,6 +18,8 @@ package enum ReplicaError: Error, Equatable, Sendable {
     case offsetNotAvailable
     /// No record may be deleted from this topic, or it takes no records of clients, as a mirror does.
     case policyViolation
+    /// The cluster is closed, so the log stays as it is.
+    case closed(ClusterClosure)
     /// The last fetched epoch is newer than any that the log knows (F-10).
     case unknownLastFetchedEpoch
     /// A follower asks for records that only the object store has.

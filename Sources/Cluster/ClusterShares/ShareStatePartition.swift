@@ -65,7 +65,11 @@ final class ShareStatePartition: CoordinatedPartition {
                 return (.init(.coordinatorNotAvailable, "The group has another coordinator."), nil)
             }
             let (answer, record) = state.table.decide(call, exists: exists)
-            if let record, let refusal = write(record, &state, now: now) { return (refusal, nil) }
+            // In a closed cluster no coordinator can store a newer state, so a read needs no record as its proof.
+            let isFinal: Bool = call.kind == .read && replica.closure?.freezesLogs == true
+            if let record, !isFinal, let refusal = write(record, &state, now: now) {
+                return (refusal, nil)
+            }
             if call.kind == .initialize { state.maintenance.topicsVersion = nil }
             return (answer, CommitGoal(state.end, in: replica, epoch: epoch))
         }
@@ -93,7 +97,7 @@ final class ShareStatePartition: CoordinatedPartition {
             state.end = appended.end
         } catch {
             return switch error {
-            case .notEnoughReplicas: .init(.coordinatorNotAvailable)
+            case .notEnoughReplicas, .closed: .init(.coordinatorNotAvailable)
             case .log(.batchTooLarge), .log(.largerThanSegment):
                 .init(.unknownServerError, "The state is larger than a record may be.")
             default: .init(.notCoordinator)

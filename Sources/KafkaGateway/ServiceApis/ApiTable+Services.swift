@@ -14,6 +14,7 @@ extension ApiTable {
         Row(DescribeTable.self, needs: [.read(.topic), .clusterAction]),
         Row(ReadSource.self, needs: [.clusterAction]),
         Row(ControlTable.self, needs: [.describe(.topic), .alter(.topic), .clusterAction]),
+        Row(ControlSwitch.self, needs: [.describe(.cluster), .clusterAction]),
         Row(AskRegistry.self, needs: [.clusterAction]),
         Row(
             AskLake.self,

@@ -45,7 +45,7 @@ extension ApiKey: CustomStringConvertible {
     }
 
     /// The size of a table by ``index``.
-    @inlinable package static var indexCount: Int { 178 }
+    @inlinable package static var indexCount: Int { 179 }
     @inlinable static var kafkaIndexes: Int { 100 }
     @inlinable static var firstOwn: Int16 { 10_000 }
 
@@ -60,6 +60,7 @@ extension ApiKey: CustomStringConvertible {
         (.reportLoad, "ReportLoad"), (.describeBalance, "DescribeBalance"),
         (.lookUpKeys, "LookUpKeys"), (.describeDiagnostics, "DescribeDiagnostics"),
         (.describeClients, "DescribeClients"), (.controlFaults, "ControlFaults"),
+        (.controlSwitch, "ControlSwitch"),
     ]
 
     /// The names, by number.
@@ -276,6 +277,7 @@ extension ApiKey {
     package static let controlTable: ApiKey = ApiKey(rawValue: 10_075)
     package static let describeClients: ApiKey = ApiKey(rawValue: 10_076)
     package static let controlFaults: ApiKey = ApiKey(rawValue: 10_077)
+    package static let controlSwitch: ApiKey = ApiKey(rawValue: 10_078)
     package static let lookUpKeys = ApiKey(rawValue: 10_063)
     package static let describeDiagnostics: ApiKey = ApiKey(rawValue: 10_064)
 }

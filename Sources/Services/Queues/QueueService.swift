@@ -161,7 +161,8 @@ package final class QueueService: Service {
         let now: Instant = context.clock()
         let settings = ShareGroupSettings(
             of: key.groupID, in: broker.image, broker.configuration)
-        guard let replica = broker.core.replica(of: key.topicID, key.partition),
+        guard broker.image.closure(ofGroupsIn: key.topicID) == nil,
+            let replica = broker.core.replica(of: key.topicID, key.partition),
             let partition = try? open(
                 key, of: replica, DeliveryRules(settings), on: broker, now: now)
         else { return false }

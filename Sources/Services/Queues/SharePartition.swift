@@ -169,6 +169,10 @@ package final class SharePartition: Sendable {
 
     private func begin(_ call: SharePartitionState.Call) {
         guard let store = broker?.shareStates else { return }
+        // What a closed cluster has refused to store must not be stored once it is a standby.
+        guard broker?.image.closure(ofGroupsIn: key.topicID) == nil else {
+            return close(now: context.clock())
+        }
         switch call {
         case .askLastLeader:
             store.lastLeaderEpoch(of: key) { [self] code, last in

@@ -1,3 +1,4 @@
+import ClusterMetadata
 import ClusterPeers
 import ClusterReplication
 import KafkaMessages
@@ -21,6 +22,7 @@ extension RegistryFailure {
             self = .noLeader
         case .notEnoughReplicas:
             self = .transient(.storeFailed("The topic _schemas has too few replicas in sync"))
+        case .closed(let closure): self = .permanent(.storeFailed(closure.sentence))
         case .policyViolation:
             self = .permanent(
                 .storeFailed(

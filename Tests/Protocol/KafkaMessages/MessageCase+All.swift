@@ -225,6 +225,8 @@ extension MessageCase {
         MessageCase(DescribeClientsResponse.self, "10076_DescribeClients.txt", "response"),
         MessageCase(ControlFaultsRequest.self, "10077_ControlFaults.txt", "request"),
         MessageCase(ControlFaultsResponse.self, "10077_ControlFaults.txt", "response"),
+        MessageCase(ControlSwitchRequest.self, "10078_ControlSwitch.txt", "request"),
+        MessageCase(ControlSwitchResponse.self, "10078_ControlSwitch.txt", "response"),
         MessageCase(DefaultPrincipalData.self, "misc_data.txt", "DefaultPrincipalData"),
         MessageCase(QuorumStateData.self, "misc_data.txt", "QuorumStateData"),
         MessageCase(ConsumerProtocolSubscription.self, "records_consumer_protocol.txt", "ConsumerProtocolSubscription"),

@@ -15,6 +15,8 @@ package enum TopicSettings {
 
     /// The setting that makes a topic a copy of one in another cluster.
     package static let mirrorName: String = "strom.mirror"
+    /// The setting with the id of a copy's original.
+    package static let originalName: String = "strom.mirror.topic.id"
 
     static let protection: [Setting] = [
         Setting(
@@ -182,10 +184,10 @@ package enum TopicSettings {
         ),
         Setting(
             mirrorName, .boolean, "false", update: .clusterWide,
-            "If true, the topic is a copy of one in another cluster. Only strom mirror writes to it. Only a new topic can become a copy. Setting it to false opens the topic as after a failover."
+            "If true, the topic is a copy of one in another cluster. Only strom mirror writes to it. A topic that exists becomes a copy only by strom mirror switch or strom mirror reuse. Setting it to false opens the topic as after a failover."
         ),
         Setting(
-            "strom.mirror.topic.id", .string, "", update: .clusterWide,
+            originalName, .string, "", update: .clusterWide,
             "ID that the topic has in the cluster from which it is copied. strom mirror sets it, and notices by it when that topic is created again."
         ),
         Setting(

@@ -73,6 +73,19 @@ enum ControllerTasks {
         ]
     }
 
+    /// Returns the task that raises the alert of a closed cluster; only the controller has it, so that it is shown once.
+    static func forClosure(_ broker: BrokerCore) -> [PeriodicTask] {
+        [
+            PeriodicTask { _ in
+                let closure: ClusterClosure? =
+                    broker.controller.isActive ? broker.image.closure : nil
+                broker.alerts.set(
+                    closure?.alert.map { [$0] } ?? [], of: .closedCluster, log: broker.brokerLog.log
+                )
+            }
+        ]
+    }
+
     /// Returns the task that looks after the metadata in the object store.
     static func forArchive(_ broker: BrokerCore) -> [PeriodicTask] {
         guard let uploader = broker.quorum.uploader else { return [] }
@@ -96,4 +109,25 @@ enum ControllerTasks {
 extension BrokerCore {
     /// Whether this node keeps the metadata in the object store, and cannot upload it.
     package var isArchiveRefused: Bool { quorum.uploader?.isRefused == true }
+}
+
+extension ClusterClosure {
+    /// Nil for a standby, which is as it should be.
+    fileprivate var alert: NodeAlert? {
+        guard phase != .standby else { return nil }
+        let refusal: String = phase == .draining ? "begins no transactions" : "takes no writes"
+        let (cause, advice): (String, String) =
+            phase == .replaced
+            ? (
+                "cluster \(peer) has taken over after a failover",
+                "Make it the standby: run `strom mirror reuse` again, and follow its advice."
+            )
+            : (
+                "a switch to cluster \(peer) has not ended",
+                "If `strom mirror switch` no longer runs, run it again, or with --cancel."
+            )
+        return NodeAlert(
+            .closedCluster, subject: peer, problem: "the cluster \(refusal), because \(cause)",
+            advice: advice, stopsWrites: true)
+    }
 }

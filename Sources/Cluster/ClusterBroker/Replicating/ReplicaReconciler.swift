@@ -173,7 +173,9 @@ final class ReplicaReconciler: Sendable {
                 image.canBeInSync(($0, -1), with: partition)
             }
         }
-        if let first = replica.applyPartitionChange(partition, on: node, configuration) {
+        if let first = replica.applyPartitionChange(
+            partition, on: node, configuration, closure: image.closure)
+        {
             fetchers.context.truncate(first)
         }
         faults.logAborts(of: replica)

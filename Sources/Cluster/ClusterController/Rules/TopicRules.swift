@@ -77,6 +77,12 @@ struct TopicRules {
         let present: [String: String] = image.overrides(of: .topic(topic))
         let change: Proposal = proposal(overrides, for: topic, replacing: present)
         do throws(SettingError) { try check(change) } catch { throw .invalidConfig(error.message) }
+        // A move goes on while the cluster is closed.
+        if Set(present.keys).union(change.overrides.keys).contains(where: {
+            change.changes($0) && !ThrottledReplicas.settingNames.contains($0)
+        }) {
+            try draft.checkClosure(against: .settings)
+        }
         if let table = change.new.definition.mergeInput?.table,
             Set(present.keys).union(change.overrides.keys).contains(where: {
                 change.changes($0) && !Draft.separateSettings.contains(where: $0.hasPrefix)
@@ -97,6 +103,7 @@ struct TopicRules {
     ///
     /// `isEmpty` says that its leaders have no record, which only a created table needs to know.
     func checkGrowth(of topic: TopicImage, isEmpty: Bool = false) throws(ClusterError) {
+        try draft.checkClosure(against: .partitions)
         guard topic.name != SchemasTopic.name || !SchemasTopic.isOwn(in: image) else {
             throw .policyViolation("The schema registry needs _schemas to have one partition.")
         }
@@ -116,6 +123,7 @@ struct TopicRules {
 
     /// Throws unless a topic may be rescaled to so many partitions, which moves the rows of its keys there.
     func checkRescaling(of topic: TopicImage, to count: Int) throws(ClusterError) {
+        try draft.checkClosure(against: .partitions)
         try checkNeitherMergedNorInput(topic)
         let definition: TopicDefinition = topic.definition
         let present: Int = topic.partitions.count

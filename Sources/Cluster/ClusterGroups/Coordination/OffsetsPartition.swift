@@ -165,7 +165,7 @@ extension GroupError {
     /// What a failed append of the coordinator means to its clients (as in Kafka).
     init(_ error: ReplicaError) {
         switch error {
-        case .notEnoughReplicas: self = .notAvailable
+        case .notEnoughReplicas, .closed: self = .notAvailable
         case .log(.batchTooLarge), .log(.largerThanSegment): self = .recordsTooLarge
         case .log(.producer(let error)): self = .producer(error)
         default: self = .notCoordinator

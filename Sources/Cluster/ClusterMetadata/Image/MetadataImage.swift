@@ -31,6 +31,8 @@ package struct MetadataImage: Sendable {
     package private(set) var configsByteCount = 0
     /// The topics that have a `TopicState.closing`, by name.
     package private(set) var closings: [String: Int64] = [:]
+    /// Nil unless the cluster is giving up its writes to another one, or has done so.
+    package private(set) var closure: ClusterClosure?
     /// The merged tables, and the topics that are being rescaled.
     package private(set) var derivedTopics: Set<String> = []
     /// When each rescaled topic has last switched, by name.
@@ -100,6 +102,7 @@ package struct MetadataImage: Sendable {
         configsByteCount -= resource.byteCount(of: storedOverrides(of: resource))
         configsByteCount += resource.byteCount(of: values)
         configs[resource] = values.isEmpty ? nil : values
+        if resource == .cluster { closure = ClusterClosure(values[ClusterClosure.key]) }
         guard resource.kind == .topic else { return }
         let definition: TopicDefinition = TopicDefinition(overrides(of: resource))
         if let topic = topics[resource.name], topic.definition != definition {

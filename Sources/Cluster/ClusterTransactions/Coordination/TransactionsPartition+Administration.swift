@@ -33,6 +33,11 @@ extension TransactionsPartition {
         }
     }
 
+    /// The transactions that are open, or whose markers are being written.
+    package func listUnfinished() throws(TransactionError) -> [TransactionListing] {
+        try list { $1.state == .ongoing || $1.isEnding }
+    }
+
     /// The transactional ids of this partition that are wanted (ListTransactions).
     ///
     /// `isWanted` runs without the lock, on a snapshot of the transactions.

@@ -1,4 +1,5 @@
 package import ClusterCoordination
+import ClusterMetadata
 import ClusterReplication
 import Configuration
 package import KafkaProtocol
@@ -57,6 +58,10 @@ extension TransactionsPartition {
             guard isNew else { return Recorded(value: (), goal: known.goal) }
             // A rescaling waits for the transactions that write to its topic, so no further one may begin to.
             let before: Transaction = known.transaction
+            // A switch between clusters waits for all of them.
+            if before.state != .ongoing, replica.closure?.holdsTransactions == true {
+                throw .concurrent
+            }
             for topic in held
             where before.state != .ongoing
                 || !before.partitions.contains(where: { $0.topic == topic })

@@ -1,3 +1,4 @@
+import ClusterMetadata
 import ClusterReplication
 import KafkaProtocol
 import LogEngine
@@ -13,6 +14,7 @@ extension ReplicaError {
         case .notEnoughReplicas: .notEnoughReplicas
         case .offsetNotAvailable: .offsetNotAvailable
         case .policyViolation: .policyViolation
+        case .closed(let closure): closure.code
         case .unknownLastFetchedEpoch: .offsetOutOfRange
         case .movedToTier: .offsetMovedToTieredStorage
         case .awaitsTier: .requestTimedOut
@@ -20,6 +22,11 @@ extension ReplicaError {
         case .log(let error): error.code
         }
     }
+}
+
+extension ClusterClosure {
+    /// What a partition tells a client that it refuses; after a retriable error, the client asks for metadata.
+    var code: ErrorCode { phase == .closed ? .notLeaderOrFollower : .policyViolation }
 }
 
 extension LogError {

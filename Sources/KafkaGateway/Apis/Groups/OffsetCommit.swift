@@ -35,6 +35,10 @@ package enum OffsetCommit: Api {
     ) -> Outcome {
         do throws(GroupError) {
             guard isCurrent else { throw .notAvailable }
+            // `strom mirror` copies offsets to a standby, and is no member of their groups.
+            if !context.connection.isFromStrom || !request.memberId.isEmpty {
+                try context.checkClosure(ofGroupsIn: rows.lazy.map(\.topicID))
+            }
             let partition = try context.groups(of: request.groupId)
             let outcome = try partition.commit(
                 committing(request, rows, context), for: request.groupId, now: context.loop.now,

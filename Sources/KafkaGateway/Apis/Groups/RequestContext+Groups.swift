@@ -5,9 +5,19 @@ import ClusterGroups
 import ClusterMetadata
 import Configuration
 import Security
+import KafkaProtocol
 import Syscalls
 
 extension RequestContext {
+    /// Refuses a commit in these topics if another cluster has taken them over, or may be about to.
+    func checkClosure(ofGroupsIn topics: some Sequence<Uuid>) throws(GroupError) {
+        guard let closure = image.closure,
+            topics.contains(where: { image.closure(ofGroupsIn: $0) != nil })
+        else { return }
+        throw closure.phase == .closed
+            ? .notAvailable : .explained(.policyViolation, closure.sentence)
+    }
+
     /// Returns the partition of `__consumer_offsets` that holds a group; throws unless this broker coordinates it.
     ///
     /// It also throws after the process has been paused, since another broker may have taken over and

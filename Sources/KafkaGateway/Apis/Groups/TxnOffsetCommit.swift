@@ -43,6 +43,8 @@ package enum TxnOffsetCommit: Api {
         guard !commit.isEmpty else { return .reply(commit.reply()) }
         do throws(GroupError) {
             guard isCurrent else { throw .notAvailable }
+            try context.checkClosure(
+                ofGroupsIn: request.topics.lazy.compactMap { context.image.topics[$0.name]?.id })
             let partition = try context.namedGroup(request.groupId)
             var append = TransactionalAppend(usesNewProtocol: commit.producer.client == .implicit)
             let check = try partition.transactionCheck(

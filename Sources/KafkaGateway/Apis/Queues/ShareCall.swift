@@ -47,6 +47,9 @@ struct ShareCall {
         switch context.loop.find(.id(target.topicID), by: access) {
         case .failure(let unknown): throw ShareFailure(unknown.code)
         case .success(let topic):
+            if let closure = context.loop.image.closure(ofGroupsIn: topic.id) {
+                throw ShareFailure(closure.code, closure.sentence)
+            }
             switch context.loop.route(topic, target.partition) {
             case .here(let replica): return replica
             case .refused(let code): throw ShareFailure(code)

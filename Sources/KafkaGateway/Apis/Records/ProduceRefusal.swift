@@ -1,3 +1,4 @@
+import ClusterMetadata
 import ClusterReplication
 import Configuration
 import KafkaProtocol
@@ -47,9 +48,10 @@ struct ProduceRefusal: Error {
             isOfUnknownProducer = true
             message = "An earlier batch of the producer may be missing. Send the batches again."
         }
+        if case .closed(let closure) = error { message = closure.sentence }
         if error == .policyViolation {
             message =
-                "The topic is a mirror of another cluster. `strom mirror finish` opens it for producers."
+                "The topic is a mirror of another cluster. Write to that one, or open the topic with `strom mirror switch` or `strom mirror finish`."
         }
     }
 }
