@@ -75,29 +75,31 @@ package struct LeaderRecovery: Sendable {
 }
 
 extension PartitionLog {
-    /// Appends the marker that aborts an open transaction, and returns its offset.
-    ///
-    /// A marker that `fences` has the producer's next epoch.
+    /// Returns the marker that aborts a producer's open transaction; one that `fences` has the producer's next epoch.
+    func abortMarker(of id: ProducerID, fences: Bool) -> RecordBatchBuilder {
+        guard let producer = producers.producers[id] else {
+            preconditionFailure("an open transaction has no producer")
+        }
+        let next = ProducerEpoch(rawValue: Int16(clamping: Int(producer.epoch.rawValue) + 1))
+        return RecordBatchBuilder.endOfTransaction(
+            commits: false, producerID: id, producerEpoch: fences ? next : producer.epoch,
+            coordinatorEpoch: max(producer.coordinatorEpoch, 0),
+            timestamp: producer.lastWrite.rawValue)
+    }
+
+    /// Appends that marker, and returns its offset.
     @discardableResult
     fileprivate func abort(
         _ open: OpenTransaction, fences: Bool = false, endsCopy: Bool = false, in epoch: LeaderEpoch
     ) throws(LogError) -> Offset {
-        guard let producer = producers.producers[open.producerID] else {
-            preconditionFailure("an open transaction has no producer")
-        }
-        let next = ProducerEpoch(rawValue: Int16(clamping: Int(producer.epoch.rawValue) + 1))
         var buffer = ByteBuffer()
-        var header: RecordBatchHeader = RecordBatchBuilder.endOfTransaction(
-            commits: false, producerID: open.producerID,
-            producerEpoch: fences ? next : producer.epoch,
-            coordinatorEpoch: max(producer.coordinatorEpoch, 0),
-            timestamp: producer.lastWrite.rawValue
-        ).finish(into: &buffer)
+        var header: RecordBatchHeader = abortMarker(of: open.producerID, fences: fences)
+            .finish(into: &buffer)
         header.attributes.endsCopy = endsCopy
         var bytes = buffer.mutableBytes
         return try append(
             &bytes, batchAt: 0..<header.byteCount, header: header, leaderEpoch: epoch,
-            now: producer.lastWrite, origin: .coordinator
+            now: Timestamp(rawValue: header.maxTimestamp), origin: .coordinator
         ).baseOffset
     }
 }

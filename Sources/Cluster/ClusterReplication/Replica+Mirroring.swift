@@ -29,27 +29,30 @@ extension Replica {
     ///
     /// They get this leader's epoch. Offsets may be missing before them; batches that are there already are passed
     /// over. `epoch` is the one in which the fetch began: the log may have been truncated since.
+    ///
+    /// A `start` behind the log's end says that the other cluster has deleted all before it, maybe with markers. The
+    /// open transactions are then aborted at the deleted offsets, except those of `spared`, which a later marker must
+    /// end. That one may have another outcome, so it throws unless their records stay deleted here too (MI3).
+    ///
+    /// Without batches, the log ends at `start` at least.
     package func append(
         mirrored frame: inout MutableRawSpan, at range: Range<Int>, from start: Offset,
-        in epoch: LeaderEpoch, now: Timestamp
+        sparing spared: Set<ProducerID> = [], in epoch: LeaderEpoch, now: Timestamp
     ) throws(ReplicaError) {
         let (loops, sync) = try appending { state throws(ReplicaError) in
             try state.checkLeading()
             try state.check(epoch)
             guard state.configuration.definition.isMirror else { throw .policyViolation }
+            let first: Offset? = RecordBatchHeader(frame.bytes.extracting(range))?.baseOffset
+            try state.abortTransactions(before: min(start, first ?? start), sparing: spared, now)
+            if range.isEmpty, state.endOffset < start {
+                try state.append(copy: emptyBatch(at: start.advanced(by: -1)), now)
+            }
             try state.append(copies: &frame, at: range, from: start, now: now)
             return (state.advance() + state.takeFollowerWatchers(), state.takeSyncRequest())
         }
         request(sync)
         tell(loops)
-    }
-
-    /// Advances a mirror's end to `end`, although the other cluster has no record left before it.
-    package func skip(to end: Offset, in epoch: LeaderEpoch, now: Timestamp) throws(ReplicaError) {
-        let last = end.advanced(by: -1)
-        var batch = emptyBatch(at: last)
-        var bytes = batch.mutableBytes
-        try append(mirrored: &bytes, at: 0..<bytes.byteCount, from: last, in: epoch, now: now)
     }
 }
 
@@ -94,6 +97,32 @@ extension Replica.State {
         return AppendedBatch(
             baseOffset: highWatermark, end: highWatermark, leaderEpoch: leaderEpoch,
             logAppendTime: nil, logStartOffset: startOffset, mustAwaitCommit: true)
+    }
+
+    /// Ends the open transactions with markers at the offsets between the log's end and `next`, if there are any.
+    fileprivate mutating func abortTransactions(
+        before next: Offset, sparing spared: Set<ProducerID>, _ now: Timestamp
+    ) throws(ReplicaError) {
+        guard let log, log.endOffset < next else { return }
+        let open: [ProducerID] = log.producers.open.map(\.producerID).filter {
+            !spared.contains($0)
+        }
+        guard open.count <= log.endOffset.distance(to: next),
+            spared.isEmpty || isStartDurable(at: log.endOffset)
+        else { throw .log(.outOfOrder(next, expected: log.endOffset)) }
+        for id in open {
+            var marker: RecordBatchBuilder = log.abortMarker(of: id, fences: false)
+            marker.header.baseOffset = log.endOffset
+            try append(copy: marker.finish(), now)
+        }
+    }
+
+    /// Appends a batch that the other cluster does not have.
+    fileprivate mutating func append(copy batch: consuming ByteBuffer, _ now: Timestamp)
+        throws(ReplicaError)
+    {
+        var bytes: MutableRawSpan = batch.mutableBytes
+        try append(copies: &bytes, at: 0..<bytes.byteCount, from: Offset(rawValue: .max), now: now)
     }
 
     /// Appends batches at their own offsets, in this leader's epoch.

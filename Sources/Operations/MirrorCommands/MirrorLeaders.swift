@@ -1,4 +1,5 @@
 import Bytes
+import ClusterMetadata
 import Commands
 import KafkaClient
 import KafkaMessages
@@ -18,6 +19,7 @@ final class MirrorLeaders {
     private let rate: Int?
     /// How long errors may last while nothing is copied; nil for no limit.
     private let timeoutMs: Int64?
+    private let copiesSchemas: Bool
     /// When records were copied last, or nothing went wrong.
     private var lastSuccess = Instant.now()
     private var request = DescribeProducersRequest.Mirror()
@@ -35,12 +37,13 @@ final class MirrorLeaders {
     init(
         of target: KafkaClient, from source: ClusterAccess, overview: MirrorOverview,
         connections: Int,
-        rate: Int?, givesUp: Bool
+        rate: Int?, givesUp: Bool, copiesSchemas: Bool
     ) {
         self.target = target
         self.source = source
         self.overview = overview
         self.rate = rate
+        self.copiesSchemas = copiesSchemas
         timeoutMs = givesUp ? Int64(source.timeoutMs) : nil
         var random = SystemRandomNumberGenerator()
         request.id = .random(using: &random)
@@ -67,6 +70,7 @@ final class MirrorLeaders {
             brokers = try target.metadata(of: []).brokers.map(\.nodeId)
             request.source = try source.forBrokers()
             request.topics = overview.topics
+            request.schemasEnd = try copiedSchemas()?.rawValue ?? -1
             request.gap = overview.gap
             request.bytesPerSecond = rate.map { Int64(max(1, $0 / busyCount())) } ?? -1
             reports = brokers.compactMap { report(of: $0, noting: &found) }
@@ -79,6 +83,24 @@ final class MirrorLeaders {
             lastSuccess = .now()
         }
         notify(Set(found), or: idle)
+    }
+
+    /// How far `_schemas` is copied; nil if records do not wait for it, because this cluster keeps schemas of its own.
+    ///
+    /// The other cluster may make the topic at any moment, so records also wait for it before it has a copy.
+    private func copiedSchemas() throws(ClientError) -> Offset? {
+        let name: String = SchemasTopic.name
+        guard copiesSchemas else { return nil }
+        if request.topics.contains(where: { $0.name == name }) {
+            return overview[PartitionName(name, 0)]?.next ?? .zero
+        }
+        guard try target.metadata(of: [name]).topics.first?.errorCode == 0 else { return .zero }
+        // A user who may not read its mark cannot copy it either.
+        do throws(ClientError) {
+            return try MirrorMark(of: name, in: target)?.isClosed == true ? .zero : nil
+        } catch .refused(.topicAuthorizationFailed, _, _) {
+            return nil
+        }
     }
 
     private func notify(_ found: Set<String>, or idle: String?) {

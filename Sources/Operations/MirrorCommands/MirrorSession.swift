@@ -1,4 +1,5 @@
 import Administration
+import ClusterMetadata
 import Commands
 import KafkaClient
 import Scheduling
@@ -48,11 +49,12 @@ struct MirrorSession {
         try options.check(gaps: follower.gaps)
         // Copies that exist are kept up to date in spite of a gap, and the brokers raise an alert for it.
         try options.check(gaps: follower.risks, refused: overview.topics.isEmpty)
+        let copiesSchemas: Bool = options.includes(SchemasTopic.name)
         let thread = ThreadGroup()
-        try thread.start(name: "strom-mirror") { [source, target, overview] in
+        try thread.start(name: "strom-mirror") { [source, target, overview, copiesSchemas] in
             MirrorLeaders(
                 of: target.client(), from: source, overview: overview, connections: connections,
-                rate: rate, givesUp: untilCaughtUp
+                rate: rate, givesUp: untilCaughtUp, copiesSchemas: copiesSchemas
             ).run()
         }
         let outcome = Result { try watch(untilCaughtUp: untilCaughtUp, pause) }

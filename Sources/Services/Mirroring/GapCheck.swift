@@ -8,7 +8,7 @@ import ServiceToolkit
 import Syscalls
 import Telemetry
 
-/// Finds out whether a copy may go on although the other cluster has removed records that it has not copied yet.
+/// Finds out whether a copy may go on although the other cluster has compacted away records that it has not copied yet.
 ///
 /// Most removed records were replaced by later ones, and nobody misses them. But without a tombstone, the copy would
 /// keep a deleted key. Without a marker, the producer's next marker would end a transaction that it does not belong to.
@@ -16,6 +16,9 @@ import Telemetry
 /// Kafka's protocol does not say what was removed, so the check reads both logs. A tombstone is purged only after all
 /// older records of its key, and a marker only after all records of its transaction. So nothing is missing if the source
 /// still has some record of each key that the copy holds, and of each transaction that is open in it (MI3).
+///
+/// Nor is either purged within `delete.retention.ms` after it was written. That settles a recent transaction, of which
+/// compaction may have left nothing because it was aborted.
 ///
 /// The batches after the gap must have been fetched before the check, which then holds for them.
 struct GapCheck {
@@ -46,17 +49,17 @@ struct GapCheck {
     /// Reads both logs; `fetched` is when the batches after the gap were asked for.
     func run(fetched: Instant, now: Timestamp) throws(ClientError) -> Verdict {
         var clearance: GapClearance = GapClearance(since: fetched, leader: leader)
-        for producer in try transactionsWithoutRecords() {
-            // A marker is younger than the records of its transaction.
-            let ageMs: Int64 = now.rawValue.subtractingSaturated(producer.lastTimestamp.rawValue)
-            guard start <= copy.status.endOffset,
-                (0..<copy.replica.configuration.deleteRetentionMs).contains(ageMs)
-            else { return .lacks("the end of a transaction that is open in the copy") }
-            clearance.spentMs = max(clearance.spentMs, ageMs)
+        let open: [ProducerDescription] = try copy.openTransactions()
+        let ageMs: Int64 = try age(ofRecordsAfter: open, now: now)
+        let isRecent: Bool = ageMs < copy.replica.configuration.deleteRetentionMs
+        if isRecent {
+            clearance.spentMs = ageMs
+        } else if try lacksRecords(ofAny: open) {
+            return .lacks("the end of a transaction that is open in the copy")
         }
         var shares: [Share] = [(0, 0)]
         while let share = shares.popLast() {
-            guard var keys = try liveKeys(in: share) else {
+            guard var keys = try liveKeys(in: share, withUndecided: !isRecent) else {
                 let mask: Int = share.mask << 1 | 1
                 shares += [(mask, share.bits), (mask, share.bits | (share.mask + 1))]
                 continue
@@ -70,19 +73,13 @@ struct GapCheck {
         return .clear(clearance)
     }
 
-    // MARK: Transactions
-
-    /// The transactions that are open in the copy, and of which the source has no copied batch left.
-    private func transactionsWithoutRecords() throws(ClientError) -> [ProducerDescription] {
-        var open: [ProducerDescription]
-        do {
-            open = try copy.replica.producers().filter { $0.transactionStart != nil }
-        } catch {
-            throw copy.refusal(error)
-        }
-        var next: Offset = max(start, open.compactMap(\.transactionStart).min() ?? start)
-        while !open.isEmpty, next < copy.status.endOffset {
-            let name: PartitionName = copy.position.partition
+    /// Calls `body` with the headers of the source's batches in a range, until it returns false.
+    func forEachHeader(in range: Range<Offset>, _ body: (RecordBatchHeader) -> Bool)
+        throws(ClientError)
+    {
+        let name: PartitionName = copy.position.partition
+        var next: Offset = range.lowerBound
+        while next < range.upperBound {
             let position = FetchedBatches.Position(
                 name, topicID: copy.position.topicID, offset: next)
             let page = try source.fetchBatches([position], maxBytes: Self.pageBytes, at: leader)
@@ -92,21 +89,59 @@ struct GapCheck {
             while place < part.batches.upperBound,
                 let header = RecordBatchHeader(page.frame.bytes, at: place)
             {
-                open.removeAll {
-                    $0.id == header.producerID && header.baseOffset < copy.status.endOffset
-                        && header.baseOffset >= $0.transactionStart ?? .zero
-                }
+                guard header.baseOffset < range.upperBound, body(header) else { return }
                 place += header.byteCount
                 next = header.nextOffset
             }
         }
-        return open
+    }
+
+    // MARK: Transactions
+
+    /// How long ago the source wrote the records that the copy lacks, at most; the largest number without open transactions.
+    ///
+    /// They are younger than those transactions, and than the markers around them. A marker has its broker's time, so it
+    /// also tells if the records have the times of old events, as those of Kafka Streams may.
+    private func age(ofRecordsAfter open: [ProducerDescription], now: Timestamp) throws(ClientError)
+        -> Int64
+    {
+        guard let oldest = open.map(\.lastTimestamp.rawValue).min() else { return .max }
+        var times: [Int64] = [oldest]
+        var request: ReadRequest = ReadRequest()
+        request.maxBytes = Self.pageBytes
+        // Before the source's start lie the markers that the copy has made up.
+        let first: Offset = max(
+            start, copy.status.startOffset, copy.status.lastStableOffset.advanced(by: -1))
+        do throws(Errno) {
+            try copy.replica.read(at: first, request).slice?.forEachHeader { header, _ in
+                if header.isControl { times.append(header.maxTimestamp) }
+                return true
+            }
+        } catch {
+            throw copy.refusal(.kafkaStorageError, "The copy cannot be read: \(error).")
+        }
+        return times.map { now.rawValue.subtractingSaturated($0) }.filter { $0 >= 0 }.min() ?? .max
+    }
+
+    /// Whether the source has no copied batch left of one of these transactions.
+    private func lacksRecords(ofAny transactions: [ProducerDescription]) throws(ClientError) -> Bool
+    {
+        guard let first = transactions.compactMap(\.transactionStart).min() else { return false }
+        var open: [ProducerDescription] = transactions
+        let end: Offset = copy.status.endOffset
+        try forEachHeader(in: min(max(start, first), end)..<end) { header in
+            open.removeAll {
+                $0.id == header.producerID && header.baseOffset >= $0.transactionStart ?? .zero
+            }
+            return !open.isEmpty
+        }
+        return !open.isEmpty
     }
 
     // MARK: Keys
 
     /// The digests of the keys that have, or may get, a value in the copy; nil if they are too many.
-    private func liveKeys(in share: Share) throws(ClientError) -> Set<Int>? {
+    private func liveKeys(in share: Share, withUndecided: Bool) throws(ClientError) -> Set<Int>? {
         var keys: Set<Int> = []
         var next: Offset = max(start, copy.status.startOffset)
         while next < copy.status.endOffset {
@@ -122,8 +157,8 @@ struct GapCheck {
             do {
                 try CommittedPage(read).forEachBatch { batch, isVisible throws(RecordBatchError) in
                     next = batch.header.nextOffset
-                    guard isVisible else { return true }
                     let isDecided: Bool = isStable || !batch.header.isTransactional
+                    guard isVisible, isDecided || withUndecided else { return true }
                     try batch.forEachRecord { record in
                         guard let key = Self.digest(of: record), key & share.mask == share.bits
                         else { return true }
@@ -147,17 +182,14 @@ struct GapCheck {
 
     /// Removes the keys that the source has, and returns the offsets of the tombstones that are all it has of theirs.
     private func removeKeysOfSource(from keys: inout Set<Int>) throws(ClientError) -> [Offset] {
-        let name: PartitionName = copy.position.partition
         let end: Offset = copy.status.endOffset
         var tombstones: [Offset] = []
         var next: Offset = start
         while !keys.isEmpty {
             // A record that is not copied yet counts only if it is committed.
             let isCopied: Bool = next < end
-            let page = try source.fetch(
-                topic: name.topic, partition: name.index, from: next, maxWaitMs: 500,
-                maxBytes: Int32(Self.pageBytes),
-                isolation: isCopied ? .readUncommitted : .readCommitted)
+            let page: FetchedRecords = try page(
+                at: next, isCopied ? .readUncommitted : .readCommitted)
             if page.isEmpty, !isCopied, next >= page.end || page.isUnstable { break }
             guard !page.isEmpty, proceed(try page.extent(before: page.end).byteCount) else {
                 throw interruption
@@ -172,6 +204,21 @@ struct GapCheck {
             }
         }
         return tombstones
+    }
+
+    private func page(at offset: Offset, _ isolation: IsolationLevel) throws(ClientError)
+        -> FetchedRecords
+    {
+        let name: PartitionName = copy.position.partition
+        do throws(ClientError) {
+            return try source.fetch(
+                topic: name.topic, partition: name.index, from: offset, maxWaitMs: 500,
+                maxBytes: Int32(Self.pageBytes), isolation: isolation)
+        } catch {
+            // Retention may overtake the check, which must not look like a verdict.
+            if case .refused(.offsetOutOfRange, _, _) = error { throw interruption }
+            throw error
+        }
     }
 
     private var interruption: ClientError {

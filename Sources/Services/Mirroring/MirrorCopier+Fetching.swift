@@ -1,5 +1,6 @@
 import Bytes
 import ClusterBroker
+import ClusterMetadata
 import ClusterReplication
 import Configuration
 import KafkaClient
@@ -12,23 +13,23 @@ import Telemetry
 
 /// The requests to the other cluster.
 extension MirrorCopier {
-    /// How long a partition is paused that has no new records, one that has failed, and one with a harmful gap.
-    private static let backoffMs: (idle: Int64, failed: Int64, gap: Int64) = (500, 1000, 3_600_000)
+    /// How long a partition is paused that has no new records, and one that has failed.
+    static let backoffMs: (idle: Int64, failed: Int64) = (500, 1000)
     /// How long an append waits for descriptors; syncs that free them take far less.
     private static let maxDescriptorWaitMs: Int64 = 5000
 
     /// Where and when a response was asked for.
-    private struct Origin {
+    struct Origin {
         let client: KafkaClient
         let leader: Int32
         let time: Instant
     }
 
     /// Fetches the next batches of the partitions, and appends them.
-    func fetch(_ copies: [Copy], maxBytes: Int, _ settings: MirrorSource) {
+    func fetch(_ copies: [Copy], maxBytes: Int) {
         let client: KafkaClient
         do throws(ClientError) {
-            client = try connect(settings)
+            client = try connect(assignment.source)
         } catch {
             return fail(copies, error)
         }
@@ -40,6 +41,7 @@ extension MirrorCopier {
                     client: client, leader: leader, time: broker.core.clock())
                 var fetched = try client.fetchBatches(
                     copies.map(\.position), maxBytes: maxBytes / byLeader.count + 1, at: leader)
+                schemas.isFresh = false
                 let byteCount = fetched.frame.capacity
                 memory.enter(byteCount)
                 defer { memory.enter(-byteCount) }
@@ -130,8 +132,14 @@ extension MirrorCopier {
                     job.throttle.take(first.byteCount)
                 }
             }
-            guard try passesGaps(in: part, fetched.frame.bytes, of: copy, origin) else { return }
-            try append(part, in: &fetched.frame, to: copy)
+            let size: Int = try describedSize(
+                of: fetched.frame.bytes.extracting(part.batches), endingBefore: part.end,
+                for: copy, origin.client)
+            guard size > 0 || part.batches.isEmpty else { return hold(part, of: copy, origin) }
+            part.batches = part.batches.prefix(size)
+            guard let spared = try passGaps(before: part, fetched.frame.bytes, of: copy, origin)
+            else { return }
+            try append(part, in: &fetched.frame, to: copy, sparing: spared)
             // Without batches it waits only if no other partition has filled the response.
             if part.batches.isEmpty, part.end <= copy.position.offset || fetched.isEmpty {
                 pause(copy, forMs: Self.backoffMs.idle)
@@ -160,54 +168,24 @@ extension MirrorCopier {
         return true
     }
 
-    /// Whether the copy loses nothing by the records that the source has removed before and between these batches.
-    private func passesGaps(
-        in part: FetchedBatches.Part, _ frame: RawSpan, of copy: Copy, _ origin: Origin
-    ) throws(ClientError) -> Bool {
-        let batches: RawSpan = frame.extracting(part.batches)
-        let name: PartitionName = copy.position.partition
-        let end: Offset = copy.status.endOffset
-        let isDeleted: Bool = copy.position.offset > end
-        let isCompacted: Bool = batches.lacksRecords(from: end)
-        var known: GapClearance? = originals[copy.key]?.clearance
-        if try known?.take(batches, of: name) == false { known = nil }
-        originals[copy.key]?.clearance = known
-        let holds: Bool? = known?.holds(
-            at: broker.core.clock(), for: origin.leader,
-            retentionMs: copy.replica.configuration.deleteRetentionMs)
-        guard end > .zero, isDeleted || isCompacted && holds != true else { return true }
-        job.note(copy.key, copied: copy.status.highWatermark, of: part.end, failure: nil)
-        let check: GapCheck = GapCheck(
-            copy: copy, source: origin.client, leader: origin.leader, start: part.start,
-            memory: memory, proceed: awaitRate)
-        switch try check.run(fetched: origin.time, now: broker.core.wallTime) {
-        case .clear(var clearance):
-            let isComplete: Bool = try clearance.take(batches, of: name)
-            originals[copy.key]?.clearance = isComplete ? clearance : nil
-            return isComplete
-        case .lacks(let what):
-            let message: String =
-                "The other cluster has removed \(what). Delete the copy to have it copied anew."
-            fail([copy], copy.refusal(.offsetOutOfRange, message))
-            pause(copy, forMs: Self.backoffMs.gap)
-            return false
+    /// Leaves batches for a later fetch, because this cluster may lack their schemas.
+    private func hold(_ part: FetchedBatches.Part, of copy: Copy, _ origin: Origin) {
+        job.throttle.take(part.batches.count)
+        note(part, of: copy, origin)
+        guard originals[copy.key]?.schemas.isOverdue(at: origin.time) == true else {
+            return pause(copy, forMs: Self.backoffMs.idle)
         }
-    }
-
-    /// Counts bytes from the source, and waits until the rate allows more; false if the job has ended.
-    private func awaitRate(after byteCount: Int) -> Bool {
-        job.count(byteCount)
-        while let rate = job.assignment(at: broker.core.clock())?.bytesPerSecond {
-            if job.throttle.allows(rate: rate > 0 ? rate : .max, at: broker.core.clock()) {
-                return true
-            }
-            Thread.sleep(milliseconds: Self.sleepMs.rate)
-        }
-        return false
+        originals[copy.key]?.failure =
+            copy.refusal(
+                .requestTimedOut,
+                "Its records wait for their schemas, because \(SchemasTopic.name) is not up to date in this cluster."
+            ).message
+        pause(copy, forMs: Self.backoffMs.failed)
     }
 
     private func append(
-        _ part: FetchedBatches.Part, in frame: inout ByteBuffer, to copy: Copy
+        _ part: FetchedBatches.Part, in frame: inout ByteBuffer, to copy: Copy,
+        sparing spared: Set<ProducerID>
     ) throws(ClientError) {
         let start = copy.position.offset
         let epoch = copy.status.leaderEpoch
@@ -216,18 +194,18 @@ extension MirrorCopier {
         precondition(
             start <= max(copy.status.endOffset, originals[copy.key]?.start ?? .zero),
             "a copy skips records that the other cluster has not deleted")
+        guard !part.batches.isEmpty || part.end == start && copy.status.endOffset < start else {
+            return
+        }
+        var bytes = frame.mutableBytes
         do throws(ReplicaError) {
-            if !part.batches.isEmpty {
-                var bytes = frame.mutableBytes
-                try copy.replica.append(
-                    mirrored: &bytes, at: part.batches, from: start, in: epoch, now: now)
-                job.count(part.batches.count)
-            } else if part.end == start, copy.status.endOffset < start {
-                try copy.replica.skip(to: start, in: epoch, now: now)
-            }
+            try copy.replica.append(
+                mirrored: &bytes, at: part.batches, from: start, sparing: spared, in: epoch,
+                now: now)
         } catch {
             throw copy.refusal(error)
         }
+        job.count(part.batches.count)
     }
 
     private func note(_ part: FetchedBatches.Part, of copy: Copy, _ origin: Origin) {
@@ -254,17 +232,18 @@ extension MirrorCopier {
         originals[copy.key]?.start = start
     }
 
-    private func fail(_ copies: [Copy], _ error: ClientError) {
+    func fail(_ copies: [Copy], _ error: ClientError) {
         for copy in copies {
             originals[copy.key]?.leader = nil
             originals[copy.key]?.end = nil
             originals[copy.key]?.isCompared = false
+            originals[copy.key]?.schemas = SchemaWait()
             originals[copy.key]?.failure = error.message
             pause(copy, forMs: Self.backoffMs.failed)
         }
     }
 
-    private func pause(_ copy: Copy, forMs milliseconds: Int64) {
+    func pause(_ copy: Copy, forMs milliseconds: Int64) {
         originals[copy.key]?.pausedUntil = broker.core.clock().advanced(
             byMilliseconds: milliseconds)
     }
@@ -309,6 +288,15 @@ extension MirrorCopier.Copy {
             )
         }
         return !read.awaitsTier && read.highWatermark > position.offset
+    }
+
+    /// The producers that have a transaction open in the copy.
+    func openTransactions() throws(ClientError) -> [ProducerDescription] {
+        do {
+            return try replica.producers().filter { $0.transactionStart != nil }
+        } catch {
+            throw refusal(error)
+        }
     }
 
     /// Says why the replica does not take records.

@@ -18,15 +18,18 @@ import Telemetry
 /// first, after a failure and in a new leader epoch of the source, the fetch begins at the copy's last batch. Nothing is
 /// appended if the source has another batch there.
 ///
-/// The source may also remove records before they are copied. Batches after such a gap need a ``GapCheck``.
+/// The source may also remove records before they are copied. `MirrorCopier+Gaps` decides whether the copy may go on.
 ///
-/// `MirrorCopier+Fetching` talks to the source cluster.
+/// `MirrorCopier+Fetching` talks to the source cluster, and `MirrorCopier+Schemas` keeps records behind their schemas.
 final class MirrorCopier {
     let job: MirrorJob
     let broker: LocalBroker
     let memory: ServiceAccount
     private let share: (number: Int, count: Int)
+    /// What the command has asked for at the start of this round.
+    private(set) var assignment: MirrorJob.Assignment = MirrorJob.Assignment()
     var source: KafkaClient?
+    var schemas: SourceSchemas = SourceSchemas()
     var originals: [PartitionKey: Original] = [:]
     private var rounds = 0
 
@@ -35,6 +38,7 @@ final class MirrorCopier {
         /// The leader in the source cluster; nil if a Metadata request is needed.
         var leader: Int32?
         var start = Offset.zero
+        var delayedStart: DelayedStart = DelayedStart()
         /// Nil before the first fetch, and after a failure.
         var end: Offset?
         var failure: String?
@@ -47,6 +51,8 @@ final class MirrorCopier {
         /// The source's leader epoch with which the next response is expected to begin.
         var epoch: LeaderEpoch?
         var clearance: GapClearance?
+        var halt: Halt?
+        var schemas: SchemaWait = SchemaWait()
         /// An end of the source that the copy has yet to commit, and when the source had it.
         var goal: (end: Offset, time: Instant)?
     }
@@ -78,12 +84,11 @@ final class MirrorCopier {
     func run() {
         var backoffMs = 0
         while let assignment = job.assignment(at: broker.core.clock()) {
+            self.assignment = assignment
             let (due, awaitsCommit) = inspect(at: assignment.topics)
             let rate = assignment.bytesPerSecond > 0 ? assignment.bytesPerSecond : .max
             if !due.isEmpty, job.throttle.allows(rate: rate, at: broker.core.clock()) {
-                fetch(
-                    rotated(due), maxBytes: Int(min(Self.fetchBytes, rate / 4 + 1)),
-                    assignment.source)
+                fetch(rotated(due), maxBytes: Int(min(Self.fetchBytes, rate / 4 + 1)))
                 backoffMs = 0
             } else {
                 let longest = due.isEmpty ? Self.sleepMs.idle : Self.sleepMs.rate
@@ -94,10 +99,17 @@ final class MirrorCopier {
     }
 
     /// Puts another partition first in each round, because the first ones may fill the response.
+    ///
+    /// The schemas come before all, because the others may wait for them.
     private func rotated(_ copies: [Copy]) -> [Copy] {
         rounds += 1
         let first = rounds % copies.count
-        return Array(copies[first...] + copies[..<first])
+        var order: [Copy] = Array(copies[first...] + copies[..<first])
+        if let index = order.firstIndex(where: { $0.position.partition.topic == SchemasTopic.name })
+        {
+            order.swapAt(0, index)
+        }
+        return order
     }
 
     /// Reports how far the partitions are, and returns those that are to be fetched now.
@@ -112,7 +124,10 @@ final class MirrorCopier {
             let status = replica.status
             guard status.isLeader, status.isOnline else { continue }
             var original = originals[key] ?? Original()
-            trim(replica, status, to: original.start)
+            trim(
+                replica, status,
+                to: original.delayedStart.follow(
+                    original.start, afterMs: assignment.deletionDelayMs, at: now))
             job.note(key, copied: status.highWatermark, of: original.end, failure: original.failure)
             if let goal = original.goal, status.highWatermark >= goal.end {
                 job.note(key, hasAllUntil: goal.time)
@@ -120,9 +135,14 @@ final class MirrorCopier {
             }
             // A new leader may have less than was appended before.
             original.awaited = min(original.awaited, status.endOffset)
+            let awaitsSchemas: Bool =
+                assignment.schemasEnd >= 0
+                && original.schemas.waits(
+                    withSchemasBefore: Offset(rawValue: assignment.schemasEnd), at: now)
             led[key] = original
             awaitsCommit = awaitsCommit || status.highWatermark < status.endOffset
-            guard status.highWatermark >= original.awaited, original.pausedUntil ?? now <= now
+            guard status.highWatermark >= original.awaited, original.pausedUntil ?? now <= now,
+                !awaitsSchemas
             else { continue }
             let next = max(status.endOffset, original.start)
             let overlaps = !original.isCompared && next > max(status.startOffset, original.start)

@@ -17,7 +17,8 @@ internal import Syscalls
 /// Three nodes with the faults of a ``ClusterWorld``, whose leaders copy a topic from another cluster until it is opened.
 ///
 /// The producers of the other cluster take the ids of this one's, and leave transactions open. When the topic is opened,
-/// a leader is often cut off from the controller or paused. Every fourth seed has a diskless topic.
+/// a leader is often cut off from the controller or paused. Every fourth seed has a diskless topic. In partition 1, the
+/// other cluster deletes records before they are copied; the copy deletes them late, or when it has to.
 package final class MirrorWorld: SeededWorld {
     private let world: ClusterWorld
     private var sources: [SourcePartition] = [SourcePartition(), SourcePartition()]
@@ -50,6 +51,7 @@ package final class MirrorWorld: SeededWorld {
         }
         try heal()
         try world.wait("the copy does not catch up") { try copy(to: topic) }
+        try checkOpenTransactions()
         try finish(topic)
         for _ in 0..<steps / 2 { try takeStep() }
         try settle(topic)
@@ -92,6 +94,7 @@ package final class MirrorWorld: SeededWorld {
                 sources[index].write(as: world.random.pick(ids), now: now, &world.random)
             }
         }
+        if world.random.happens(0.3) { sources[1].purge(&world.random) }
     }
 
     /// Lets each leader append what it lacks, as its copier does, and returns whether all of it is committed.
@@ -105,18 +108,58 @@ package final class MirrorWorld: SeededWorld {
                 let (source, status) = (sources[Int(partition)], replica.status)
                 guard status.isLeader else { continue }
                 if status.highWatermark == source.end { copied.insert(partition) }
+                let start: Offset = max(status.endOffset, source.start)
+                let spared: Set<ProducerID> = sparedProducers(of: replica, in: Int(partition))
+                if !spared.isEmpty || world.random.happens(0.1) {
+                    _ = try? life.broker.checkpoints.deleteRecords(
+                        of: replica, before: min(source.start, status.highWatermark),
+                        followsSource: true)
+                }
                 var buffer: ByteBuffer = ByteBuffer()
-                for batch in source.batches where batch.offset >= status.endOffset {
+                for batch in source.batches where batch.offset >= start {
                     buffer.append(unsafe batch.bytes.span.bytes)
                 }
                 var frame: MutableRawSpan = buffer.mutableBytes
                 try? replica.append(
-                    mirrored: &frame, at: 0..<frame.byteCount, from: status.endOffset,
+                    mirrored: &frame, at: 0..<frame.byteCount, from: start, sparing: spared,
                     in: status.leaderEpoch, now: life.wallTime)
             }
             try world.follow(node, life)
         }
         return copied.count == sources.count
+    }
+
+    /// The open transactions that a later marker ends, if the deleted offsets are too few to abort them all.
+    ///
+    /// If that does not suffice, the copy waits, and the producers of the other cluster go on.
+    private func sparedProducers(of replica: Replica, in partition: Int) -> Set<ProducerID> {
+        let source: SourcePartition = sources[partition]
+        let room: Int = replica.status.endOffset.distance(to: source.start)
+        let open: Set<ProducerID> = openProducers(of: replica)
+        guard room > 0, open.count > room else { return [] }
+        let spared: Set<ProducerID> = open.intersection(
+            source.batches.filter { $0.offset >= source.start }.map(\.producer))
+        if open.count - spared.count > room, let silent = source.open.subtracting(spared).min() {
+            sources[partition].write(
+                as: silent, now: world.stage.wallTime(at: 0).rawValue, &world.random)
+        }
+        return spared
+    }
+
+    private func openProducers(of replica: Replica) -> Set<ProducerID> {
+        Set(((try? replica.producers()) ?? []).filter { $0.transactionStart != nil }.map(\.id))
+    }
+
+    /// Checks that a complete copy has no transaction open that has ended in the other cluster (MI3).
+    private func checkOpenTransactions() throws {
+        for (index, source) in sources.enumerated() {
+            guard let leader = world.leader(of: TopicPartition(Self.name, Int32(index))),
+                leader.status.endOffset == source.end
+            else { continue }
+            try hold(
+                "MI3", openProducers(of: leader).isSubset(of: source.open),
+                "a transaction of partition \(index) has lost its marker")
+        }
     }
 
     // MARK: Opening
@@ -221,7 +264,8 @@ package final class MirrorWorld: SeededWorld {
             let expected: [String: Offset] = own.reduce(sources[Int(partition)].committed) {
                 $0.merging($1.committed) { $1 }
             }
-            for (key, offset) in expected where read[key] != offset {
+            let start: Offset = sources[Int(partition)].start
+            for (key, offset) in expected where offset >= start && read[key] != offset {
                 throw Breach(
                     "MI1", "\(key) was acknowledged at \(offset), and is at \(read[key] as Any)")
             }

@@ -12,13 +12,23 @@ struct SourcePartition {
         var open: [String: Offset] = [:]
     }
 
-    private(set) var batches: [(offset: Offset, bytes: [UInt8])] = []
+    private(set) var batches: [(offset: Offset, producer: ProducerID, bytes: [UInt8])] = []
+    /// The batches before it are deleted.
+    private(set) var start: Offset = .zero
     /// The offsets of the committed records, by their keys.
     private(set) var committed: [String: Offset] = [:]
     private var producers: [ProducerID: Producer] = [:]
 
     /// Each batch has one record.
     var end: Offset { Offset(rawValue: Int64(batches.count)) }
+
+    /// The producers that have a transaction open.
+    var open: Set<ProducerID> { Set(producers.filter { !$0.value.open.isEmpty }.keys) }
+
+    /// Deletes all but the last few batches, as Kafka Streams does with those that it has processed.
+    mutating func purge(_ random: inout SeededGenerator) {
+        start = max(start, end.advanced(by: -random.number(in: 0..<5)))
+    }
 
     /// Lets a producer write a record, or end its transaction.
     mutating func write(as id: ProducerID, now: Int64, _ random: inout SeededGenerator) {
@@ -50,6 +60,7 @@ struct SourcePartition {
 
     private mutating func append(_ batch: consuming RecordBatchBuilder) {
         batch.header.baseOffset = end
-        batches.append((end, [UInt8](copying: batch.finish())))
+        let producer: ProducerID = batch.header.producerID
+        batches.append((end, producer, [UInt8](copying: batch.finish())))
     }
 }
