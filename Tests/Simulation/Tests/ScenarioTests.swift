@@ -21,6 +21,16 @@ struct ScenarioTests {
         try KeyedWorld(seed: seed).run(steps: 20)
     }
 
+    @Test(arguments: [2, 4, 6, 8] as [UInt64])
+    func `A partitioned upsert table equals its log`(seed: UInt64) throws {
+        try KeyedWorld(seed: seed).run(steps: 20)
+    }
+
+    @Test(arguments: [1, 5, 13] as [UInt64])
+    func `A rescaling moves the rows of a partitioned upsert table`(seed: UInt64) throws {
+        try DerivedWorld(seed: seed).run(steps: 16)
+    }
+
     /// Even seeds merge, and a leader's recent rows must agree with its log through every fault.
     @Test(arguments: [2, 6] as [UInt64])
     func `A merged table equals its model`(seed: UInt64) throws {

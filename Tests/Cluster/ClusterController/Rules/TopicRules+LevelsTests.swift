@@ -52,6 +52,17 @@ import Testing
         try registerOlderBroker(in: world)
     }
 
+    @Test func `an upsert table is partitioned only when all leaders can write that`() throws {
+        let upsert = ["strom.lake": "iceberg", "cleanup.policy": "compact"]
+        let older = try TopicWorld(upsert, level: 4)
+        try older.alter(["strom.lake.partition.by": "none"])
+        let error = #expect(throws: ClusterError.self) {
+            try older.alter(["strom.lake.partition.by": "day"])
+        }
+        #expect(error?.message.contains("needs `strom cluster upgrade`") == true)
+        try TopicWorld(upsert).alter(["strom.lake.partition.by": "day"])
+    }
+
     @Test func `no topic validates beside an older broker`() throws {
         let world = try BrokerWorld()
         try world.create("t")

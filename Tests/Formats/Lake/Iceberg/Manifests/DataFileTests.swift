@@ -7,7 +7,10 @@ import Testing
 @testable import Iceberg
 
 struct DataFileTests {
-    @Test func `files travel between brokers with every kind of partition value`() throws {
+    @Test
+    func `files travel between brokers with every kind of partition value, also of earlier specs`()
+        throws
+    {
         let types: [ColumnType] = [
             .boolean, .decimal(precision: 20, scale: 2), .string, .date, .long,
         ]
@@ -28,6 +31,14 @@ struct DataFileTests {
         let bytes = DataFile.bytes(of: [file, file], spec: spec)
         #expect(try DataFile.files(in: bytes, spec: table.spec) == [file, file])
         #expect(throws: TableError.self) { try DataFile.files(in: bytes.dropLast(), spec: spec) }
+
+        table.evolve(fields: fields, lastFieldId: 5, partitionBy: [.init(.month, of: "c-3")])
+        let newer = DataFile(
+            name: "b.parquet", specId: 1, partition: [.integer(7)], rowCount: 1, byteCount: 9)
+        let known = table.knownSpecs
+        let mixed = DataFile.bytes(of: [newer, file, newer], spec: table.spec, known: known)
+        #expect(
+            try DataFile.files(in: mixed, spec: table.spec, known: known) == [newer, file, newer])
     }
 
     @Test func `a name has the form that Hudi demands`() {

@@ -4,6 +4,7 @@ internal import Iceberg
 internal import KafkaProtocol
 internal import ObjectStorage
 internal import Parquet
+internal import SimulationCore
 internal import StorageSimulation
 
 /// An upsert table with both histories, as a reader of Iceberg finds them behind the pointer.
@@ -28,6 +29,8 @@ struct StoredUpserts {
         var before: [UInt8]?
     }
 
+    /// Whether any of its specs has a part.
+    let hasPartitions: Bool
     private let table: [Row]
     private let changelog: [Row]
     private let binlog: [Row]
@@ -51,6 +54,7 @@ struct StoredUpserts {
         }
         var rows: [Row] = try Self.rows(of: metadata, in: folder, home: nil)
         for index in rows.indices where home != nil { rows[index].record.epoch = 0 }
+        hasPartitions = !metadata.partitionNames.isEmpty
         table = rows
         changelog = try history("changelog")
         binlog = try history("binlog")
@@ -117,6 +121,24 @@ struct StoredUpserts {
         return nil
     }
 
+    /// Throws unless all rows of a file and its delete file have its partition value, by which readers skip them.
+    private static func check(
+        _ file: DataFile, _ group: borrowing RowGroup, _ deletes: DeleteFile?,
+        in metadata: TableMetadata
+    ) throws {
+        let parts: [PartitionSpec.Part] = try metadata.spec(id: file.specId).parts
+        for (part, value) in zip(parts, file.partition) {
+            let leaf: Int = group.leaves.firstIndex { $0.id == part.source.id } ?? 0
+            let values: [Bound?] = group.values(of: leaf).map(part.value)
+            try hold(
+                "LK1", values.allSatisfy { $0 == value }, "\(file.name) has rows of other values")
+        }
+        guard let entry = deletes?.entry else { return }
+        try hold(
+            "LK1", entry.specId == file.specId && entry.partition == file.partition,
+            "\(entry.name) has another partition value than its data file")
+    }
+
     /// In the order of a replay, and without those that position deletes name.
     private static func rows(
         of metadata: TableMetadata, in folder: TableFolder, home: (([UInt8]) -> Int32)?
@@ -132,6 +154,7 @@ struct StoredUpserts {
                     of: 1)
             }
             let group = try StoredTable.group(in: folder.read(file.name), metadata.fields)
+            try check(file, group, deletes[metadata.url(of: file.name)], in: metadata)
             let partitions = group.numbers("__partition")
             let offsets = group.numbers("__offset")
             let epochs = group.numbers("__leader_epoch")

@@ -16,13 +16,15 @@ internal import Syscalls
 /// Three nodes with the faults of a ``ClusterWorld``, and a keyed table that is merged or, in odd seeds, rescaled.
 ///
 /// The table has an index, old rows, an upsert table and its histories. In the end its log is compared with a model (MG1,
-/// RS1, RS2, RS4), and lookups and the lake with its log. Every fifth seed is diskless.
+/// RS1, RS2, RS4), and lookups and the lake with its log. Every fifth seed is diskless, and half of all seeds
+/// partition the upsert table.
 package final class DerivedWorld: SeededWorld {
     private typealias Rows = [String: (offset: Offset, value: String)]
 
     private let world: ClusterWorld
     /// Nil if the table is rescaled instead.
     private let model: MergeModel?
+    private let isPartitioned: Bool
     private var writers: [SimulatedKeyWriter] = []
     private var keys: HashedKeys
     /// The number of partitions that the operator has last asked for, and not cancelled.
@@ -38,6 +40,7 @@ package final class DerivedWorld: SeededWorld {
         let world = try ClusterWorld(
             seed: seed, hasLake: true, isSmall: true, isDiskless: seed % 5 == 4)
         self.world = world
+        isPartitioned = seed % 4 < 2
         model =
             seed % 2 == 1
             ? nil
@@ -60,6 +63,7 @@ package final class DerivedWorld: SeededWorld {
             world.causeFaults()
             try world.diskless?.takeStep(in: world)
             try world.changeLake()
+            if isPartitioned { try world.changePartitioning(of: Self.name) }
         }
         try settle()
     }
@@ -81,7 +85,8 @@ package final class DerivedWorld: SeededWorld {
         let tier = world.tierConfigs.filter { !["segment.ms", "retention.ms"].contains($0.name) }
         let new = NewTopic(
             name: Self.name, partitionCount: 2, replicationFactor: 3,
-            configs: own + ClusterWorld.compactionConfigs + tier + world.upsertConfigs)
+            configs: own + ClusterWorld.compactionConfigs + tier
+                + world.upsertConfigs(isPartitioned: isPartitioned))
         let names: [String] = [
             Self.name + (model == nil ? "" : MergeInput.suffix), TopicName.transactionState,
         ]
@@ -205,7 +210,8 @@ package final class DerivedWorld: SeededWorld {
         }
         guard let image = world.newestImage else { return }
         try world.settleUpserts(
-            of: SharedTopic(Self.name, in: image, minInsyncReplicas: 1), rows: rows
+            of: SharedTopic(Self.name, in: image, minInsyncReplicas: 1), rows: rows,
+            wasPartitioned: isPartitioned
         ) { KeyPartitioner.murmur2.partition(of: $0, count: rows.count) }
         try world.diskless?.settle(world)
     }

@@ -13,11 +13,13 @@ internal import Syscalls
 /// Three nodes with the faults of a ``ClusterWorld`` and one compacted topic, which has an index, an upsert table and its
 /// histories.
 ///
-/// Nodes also lose their indexes. Every third seed elects a leader that lacks committed records.
+/// Nodes also lose their indexes. Every third seed elects a leader that lacks committed records, and every second one
+/// partitions the table.
 package final class KeyedWorld: SeededWorld {
     private let world: ClusterWorld
     private let lookups: LookupChecker
     private let isUnclean: Bool
+    private let isPartitioned: Bool
     private var writers: [SimulatedKeyWriter] = []
 
     private static let name: String = "keyed"
@@ -28,6 +30,7 @@ package final class KeyedWorld: SeededWorld {
         world = try ClusterWorld(seed: seed, hasLake: true, isSmall: true, isDiskless: isDiskless)
         lookups = LookupChecker(reportingTo: world.checkers.records)
         isUnclean = seed % 3 == 0 && !isDiskless
+        isPartitioned = seed % 2 == 0
     }
 
     package func run(steps: Int) throws {
@@ -39,6 +42,7 @@ package final class KeyedWorld: SeededWorld {
             world.causeFaults()
             try world.diskless?.takeStep(in: world)
             try world.changeLake()
+            if isPartitioned { try world.changePartitioning(of: Self.name) }
             if world.random.happens(0.08) { loseIndex(of: world.random.pick(world.nodes)) }
             if world.random.happens(0.2) { damageCache(of: world.random.pick(world.nodes)) }
             try lookUp(in: topic)
@@ -53,7 +57,8 @@ package final class KeyedWorld: SeededWorld {
         let tier = world.tierConfigs.filter { $0.name != "segment.ms" }
         let new = NewTopic(
             name: Self.name, partitionCount: 2, replicationFactor: isUnclean ? 2 : 3,
-            configs: own + ClusterWorld.compactionConfigs + tier + world.upsertConfigs)
+            configs: own + ClusterWorld.compactionConfigs + tier
+                + world.upsertConfigs(isPartitioned: isPartitioned))
         let names = [Self.name, TopicName.transactionState]
         var topics: [SharedTopic] = []
         try world.wait("the topics are not made") {
@@ -220,7 +225,7 @@ package final class KeyedWorld: SeededWorld {
                 newest.value.map { (offset: newest.offset, value: $0) }
             }
         }
-        try world.settleUpserts(of: topic, rows: rows)
+        try world.settleUpserts(of: topic, rows: rows, wasPartitioned: isPartitioned)
         try world.diskless?.settle(world)
     }
 
