@@ -5,7 +5,7 @@ import KafkaMessages
 
 /// The steps of a switch between two clusters (decision 38); `strom mirror switch` decides when they are due.
 ///
-/// Each step names its closure, and changes nothing if it is repeated. A step that throws has added no record.
+/// Each step names its closure, and changes nothing if it is repeated.
 extension Draft {
     /// Begins a closure, or takes the present one to its next phase.
     ///

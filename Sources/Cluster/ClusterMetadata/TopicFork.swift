@@ -11,23 +11,28 @@ package struct TopicFork: Sendable, Equatable {
     package let ends: [Int64]
     /// The last stable offset of each; the opening has aborted the transactions that were open after it.
     package let stableEnds: [Int64]
+    /// When the copy was opened; of two clusters that both have a fork, it tells which has taken over last.
+    package let timeMs: Int64
 
     private static let name: String = "strom.fork"
     /// The offsets of so many partitions fit into one override.
     private static let partitionsPerOverride: Int = 500
 
     /// Nil unless there are as many ends of each kind.
-    package init?(original: Uuid, ends: [Int64], stableEnds: [Int64]) {
+    package init?(original: Uuid, ends: [Int64], stableEnds: [Int64], timeMs: Int64) {
         guard ends.count == stableEnds.count else { return nil }
         self.original = original
         self.ends = ends
         self.stableEnds = stableEnds
+        self.timeMs = timeMs
     }
 
     /// Nil if the topic has none.
     package init?(of topic: String, in image: MetadataImage) {
         let overrides: [String: String] = image.storedOverrides(of: .topic(topic))
-        guard let original = overrides[Self.name].flatMap({ Uuid($0) }) else { return nil }
+        let words: [Substring] = overrides[Self.name]?.split(separator: " ") ?? []
+        guard words.count == 2, let original = Uuid(String(words[0])), let timeMs = Int64(words[1])
+        else { return nil }
         var numbers: [Int64] = []
         for part in 0... {
             guard let text = overrides["\(Self.name).\(part)"] else { break }
@@ -35,7 +40,8 @@ package struct TopicFork: Sendable, Equatable {
         }
         self.init(
             original: original, ends: stride(from: 0, to: numbers.count, by: 2).map { numbers[$0] },
-            stableEnds: stride(from: 1, to: numbers.count, by: 2).map { numbers[$0] })
+            stableEnds: stride(from: 1, to: numbers.count, by: 2).map { numbers[$0] },
+            timeMs: timeMs)
     }
 
     /// Returns the records that give a topic a fork, or remove the one that it has.
@@ -51,7 +57,7 @@ package struct TopicFork: Sendable, Equatable {
     }
 
     private var overrides: [String: String] {
-        var values: [String: String] = [Self.name: "\(original)"]
+        var values: [String: String] = [Self.name: "\(original) \(timeMs)"]
         for first in stride(from: 0, to: ends.count, by: Self.partitionsPerOverride) {
             values["\(Self.name).\(first / Self.partitionsPerOverride)"] =
                 ends.indices[first...].prefix(Self.partitionsPerOverride)

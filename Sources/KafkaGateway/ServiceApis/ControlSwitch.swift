@@ -10,6 +10,7 @@ import KafkaProtocol
 import LogEngine
 import Security
 import ServiceMessages
+import Syscalls
 
 /// ControlSwitch (key 10078, Strom's own): the steps of `strom mirror switch` and `strom mirror reuse` (decision 38).
 enum ControlSwitch: Api {
@@ -56,10 +57,16 @@ enum ControlSwitch: Api {
             guard !isRefusedByBroker(request, in: context) else {
                 throw .policyViolation("It needs `strom cluster upgrade`.")
             }
-            let decision = try context.loop.broker.controller.decide(now: context.loop.wallTime) {
+            let now: Timestamp = context.loop.wallTime
+            let decision = try context.loop.broker.controller.decide(now: now) {
                 draft -> Result<ControlSwitchResponse, ClusterError> in
                 Result { () throws(ClusterError) in
-                    try take(action, of: request, in: &draft)
+                    var trial: Draft = draft
+                    try take(action, of: request, in: &trial, now: now)
+                    guard trial.room >= 0 else {
+                        throw .invalidRequest("The request is too large.")
+                    }
+                    if !request.validateOnly { draft = trial }
                     return description(for: request, in: draft.image)
                 }
             }
@@ -74,7 +81,8 @@ enum ControlSwitch: Api {
     }
 
     private static func take(
-        _ action: SwitchAction, of request: ControlSwitchRequest, in draft: inout Draft
+        _ action: SwitchAction, of request: ControlSwitchRequest, in draft: inout Draft,
+        now: Timestamp
     ) throws(ClusterError) {
         guard
             action == .confirm || action == .noteForks
@@ -102,7 +110,8 @@ enum ControlSwitch: Api {
             for topic in request.topics {
                 guard topic.ends.count == draft.image.topics[topic.name]?.partitions.count,
                     let fork = TopicFork(
-                        original: topic.originalId, ends: topic.ends, stableEnds: topic.stableEnds)
+                        original: topic.originalId, ends: topic.ends, stableEnds: topic.stableEnds,
+                        timeMs: now.rawValue)
                 else { throw .invalidRequest("The topic \(topic.name) has other partitions.") }
                 draft.note(fork, of: topic.name)
             }
@@ -119,39 +128,42 @@ enum ControlSwitch: Api {
         guard request.action == SwitchAction.confirm.rawValue else { return response }
         response.forks = Set(request.topics.map(\.name)).sorted().compactMap { name in
             TopicFork(of: name, in: image).map {
-                .init(name: name, originalId: $0.original, ends: $0.ends, stableEnds: $0.stableEnds)
+                .init(
+                    name: name, originalId: $0.original, ends: $0.ends, stableEnds: $0.stableEnds,
+                    timeMs: $0.timeMs)
             }
         }
         return response
     }
 
-    /// Adds the unfinished transactions, and the partitions that no longer hold up the switch.
+    /// Adds the unfinished transactions, and the topics that the switch waits for with the partitions that are ready here.
     ///
-    /// A partition of `__transaction_state` counts once it holds new transactions back, and has listed the others.
+    /// A partition of `__transaction_state` is ready once it holds new transactions back, and has listed the others.
     private static func inspect(_ response: inout ControlSwitchResponse, in context: RequestContext)
     {
         let broker: LocalBroker = context.loop.broker
-        var settled: [String: [Int32]] = [:]
+        let image: MetadataImage = context.loop.image
+        var holding: [Int32] = []
         for coordinator in broker.transactions.all {
-            let holds: Bool = coordinator.replica.closure == context.loop.image.closure
+            let holds: Bool = coordinator.replica.closure == image.closure
             guard let listed = try? coordinator.listUnfinished() else { continue }
             response.transactions += listed.map {
                 .init(id: $0.id, isPrepared: $0.preparedTime != nil)
             }
-            guard holds else { continue }
-            settled[TopicName.transactionState, default: []].append(
-                coordinator.replica.partition.partition.rawValue)
+            if holds { holding.append(coordinator.replica.partition.partition.rawValue) }
         }
-        if let closure = context.loop.image.closure, closure.freezesLogs {
-            for topic in context.loop.image.topics.all
-            where topic.name != TopicName.transactionState {
-                settled[topic.name] = topic.partitions.indices.map { Int32($0) }.filter {
+        guard let closure = image.closure else { return }
+        for topic in image.topics.all.sorted(by: { $0.name < $1.name }) {
+            let isOfTransactions: Bool = topic.name == TopicName.transactionState
+            guard isOfTransactions || closure.freezesLogs else { continue }
+            let count: Int32 = Int32(topic.partitions.count)
+            let settled: [Int32] =
+                isOfTransactions
+                ? holding
+                : (0..<count).filter {
                     broker.replica(of: topic.id, $0)?.isSettled(for: closure) == true
                 }
-            }
-        }
-        response.settled = settled.filter { !$1.isEmpty }.sorted { $0.key < $1.key }.map {
-            .init(name: $0, partitions: $1)
+            response.topics.append(.init(name: topic.name, partitionCount: count, settled: settled))
         }
     }
 }

@@ -235,7 +235,7 @@ package struct FetchedRecords: ~Copyable {
     }
 
     /// Calls `body` with the header of each whole batch, and with whether that is the marker of an aborted transaction.
-    func forEachBatch(_ body: (RecordBatchHeader, _ aborts: Bool) -> Void) {
+    package func forEachBatch(_ body: (RecordBatchHeader, _ aborts: Bool) -> Void) {
         var rest: Range<Int> = range
         while let header = try? soundHeader(frame.bytes.extracting(rest)) {
             body(header, header.abortsTransaction(frame.bytes.extracting(rest)))

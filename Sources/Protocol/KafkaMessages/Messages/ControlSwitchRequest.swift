@@ -13,15 +13,17 @@ package struct ControlSwitchRequest: RequestMessage {
     package var id: Uuid = .zero
     package var peer: String = ""
     package var previousId: Uuid = .zero
+    package var validateOnly: Bool = false
     package var topics: [Topics] = []
 
     package init() {}
 
-    package init(action: Int8 = 0, id: Uuid = .zero, peer: String = "", previousId: Uuid = .zero, topics: [Topics] = []) {
+    package init(action: Int8 = 0, id: Uuid = .zero, peer: String = "", previousId: Uuid = .zero, validateOnly: Bool = false, topics: [Topics] = []) {
         self.action = action
         self.id = id
         self.peer = peer
         self.previousId = previousId
+        self.validateOnly = validateOnly
         self.topics = topics
     }
 
@@ -30,6 +32,7 @@ package struct ControlSwitchRequest: RequestMessage {
         id = reader.uuid()
         peer = reader.string(true)
         previousId = reader.uuid()
+        validateOnly = reader.bool()
         topics = reader.structs(true, version)
         reader.skipTags(true)
     }
@@ -39,6 +42,7 @@ package struct ControlSwitchRequest: RequestMessage {
         writer.uuid(id)
         writer.string(peer, true)
         writer.uuid(previousId)
+        writer.bool(validateOnly)
         writer.structs(topics, true, version)
         writer.noTags(true)
     }

@@ -17,11 +17,11 @@ package struct ControlSwitchResponse: ResponseMessage {
     package var isOpening: Bool = false
     package var forks: [Forks] = []
     package var transactions: [Transactions] = []
-    package var settled: [Settled] = []
+    package var topics: [Topics] = []
 
     package init() {}
 
-    package init(errorCode: Int16 = 0, errorMessage: String? = nil, id: Uuid = .zero, phase: String = "", peer: String = "", decidedId: Uuid = .zero, isOpening: Bool = false, forks: [Forks] = [], transactions: [Transactions] = [], settled: [Settled] = []) {
+    package init(errorCode: Int16 = 0, errorMessage: String? = nil, id: Uuid = .zero, phase: String = "", peer: String = "", decidedId: Uuid = .zero, isOpening: Bool = false, forks: [Forks] = [], transactions: [Transactions] = [], topics: [Topics] = []) {
         self.errorCode = errorCode
         self.errorMessage = errorMessage
         self.id = id
@@ -31,7 +31,7 @@ package struct ControlSwitchResponse: ResponseMessage {
         self.isOpening = isOpening
         self.forks = forks
         self.transactions = transactions
-        self.settled = settled
+        self.topics = topics
     }
 
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
@@ -44,7 +44,7 @@ package struct ControlSwitchResponse: ResponseMessage {
         isOpening = reader.bool()
         forks = reader.structs(true, version)
         transactions = reader.structs(true, version)
-        settled = reader.structs(true, version)
+        topics = reader.structs(true, version)
         reader.skipTags(true)
     }
 
@@ -58,7 +58,7 @@ package struct ControlSwitchResponse: ResponseMessage {
         writer.bool(isOpening)
         writer.structs(forks, true, version)
         writer.structs(transactions, true, version)
-        writer.structs(settled, true, version)
+        writer.structs(topics, true, version)
         writer.noTags(true)
     }
 
@@ -68,14 +68,16 @@ package struct ControlSwitchResponse: ResponseMessage {
         package var originalId: Uuid = .zero
         package var ends: [Int64] = []
         package var stableEnds: [Int64] = []
+        package var timeMs: Int64 = 0
 
         package init() {}
 
-        package init(name: String = "", originalId: Uuid = .zero, ends: [Int64] = [], stableEnds: [Int64] = []) {
+        package init(name: String = "", originalId: Uuid = .zero, ends: [Int64] = [], stableEnds: [Int64] = [], timeMs: Int64 = 0) {
             self.name = name
             self.originalId = originalId
             self.ends = ends
             self.stableEnds = stableEnds
+            self.timeMs = timeMs
         }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
@@ -83,6 +85,7 @@ package struct ControlSwitchResponse: ResponseMessage {
             originalId = reader.uuid()
             ends = reader.int64s(true)
             stableEnds = reader.int64s(true)
+            timeMs = reader.int64()
             reader.skipTags(true)
         }
 
@@ -91,6 +94,7 @@ package struct ControlSwitchResponse: ResponseMessage {
             writer.uuid(originalId)
             writer.int64s(ends, true)
             writer.int64s(stableEnds, true)
+            writer.int64(timeMs)
             writer.noTags(true)
         }
     }
@@ -120,27 +124,31 @@ package struct ControlSwitchResponse: ResponseMessage {
         }
     }
 
-    /// What one of `settled` holds.
-    package struct Settled: Fields {
+    /// What one of `topics` holds.
+    package struct Topics: Fields {
         package var name: String = ""
-        package var partitions: [Int32] = []
+        package var partitionCount: Int32 = 0
+        package var settled: [Int32] = []
 
         package init() {}
 
-        package init(name: String = "", partitions: [Int32] = []) {
+        package init(name: String = "", partitionCount: Int32 = 0, settled: [Int32] = []) {
             self.name = name
-            self.partitions = partitions
+            self.partitionCount = partitionCount
+            self.settled = settled
         }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             name = reader.string(true)
-            partitions = reader.int32s(true)
+            partitionCount = reader.int32()
+            settled = reader.int32s(true)
             reader.skipTags(true)
         }
 
         @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
             writer.string(name, true)
-            writer.int32s(partitions, true)
+            writer.int32(partitionCount)
+            writer.int32s(settled, true)
             writer.noTags(true)
         }
     }
