@@ -90,7 +90,7 @@ package struct MetricsPage {
     package mutating func sample(_ labels: String..., number: Double) {
         writeName("")
         writeLabels(labels, bound: nil)
-        write(" \(number)\n")
+        write(number == .infinity ? " +Inf\n" : " \(number)\n")
     }
 
     /// The series of a histogram, in seconds.

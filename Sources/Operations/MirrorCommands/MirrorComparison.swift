@@ -31,13 +31,13 @@ struct MirrorComparison {
         gaps.add(or: "offsets of groups are not compared") { () throws(ClientError) in
             let ends = try target.offsets(.end, of: partitions)
             var found: MirrorGaps = MirrorGaps()
-            for group in try source.groups() where !group.isShare {
-                found.add(or: "offsets of group \(group.id) are not compared") {
-                    () throws(ClientError) in
-                    try MirroredOffsets(of: group.id, in: topics, from: source)
-                        .compare(with: target) { ends[$0]?.offset }
-                }
-            }
+            var copied: [String: [PartitionName: Offset]] = [:]
+            let originals: [MirroredOffsets] = MirroredOffsets.read(
+                try source.groups(), in: topics.contains, from: source, noting: &found)
+            found.add(
+                MirroredOffsets.follow(
+                    originals, in: target, end: { ends[$0]?.offset }, copied: &copied,
+                    commits: false))
             return found
         }
         return gaps
@@ -46,7 +46,7 @@ struct MirrorComparison {
     /// Compares the share groups of these topics.
     func queues(of topics: [String]) -> MirrorGaps {
         let queues = MirroredQueues(
-            source: source, target: target, topics: Set(topics), overview: nil)
+            source: source, target: target, includes: Set(topics).contains, overview: nil)
         var gaps: MirrorGaps = MirrorGaps()
         gaps.add(or: "share groups are not compared") { () throws(ClientError) in
             var found: MirrorGaps = MirrorGaps()
@@ -63,18 +63,24 @@ struct MirrorComparison {
     }
 
     /// Names the settings in which these copies would behave differently from their originals.
-    func settings(of topics: [String]) -> [String] {
+    func settings(of topics: [String], level: Int16) -> [String] {
         MirrorSide.gaps(or: "the settings of topics are not compared") { () throws(ClientError) in
-            let originals = try source.topicsByName()
-            var gaps: [String] = []
-            for topic in topics where originals[topic]?.isMergeInput == false {
-                if let original = originals[topic] {
-                    gaps += [MirroredTopics.warning(aboutMovedKeysOf: original)].compactMap { $0 }
-                    gaps += try MirroredTable.gaps(
-                        of: original, in: source, to: target, hasCopy: true, copiesSchemas: true)
+            let listed: [String: MetadataResponse.Topics] = try source.topicsByName()
+            let own: [MetadataResponse.Topics] = topics.compactMap { listed[$0] }.filter {
+                !$0.isMergeInput
+            }
+            let names: [String] = own.compactMap(\.name)
+            let originals: ConfigBatch = try ConfigBatch(nil, of: names, in: source, .old)
+            let copies: ConfigBatch = try ConfigBatch(nil, of: names, in: target, .new)
+            let ofTables: [String: [String]] = try MirroredTable.gaps(
+                of: own, originals: originals, copies: copies, in: source, copiesSchemas: true)
+            var gaps: [String] = own.compactMap(MirroredTopics.warning(aboutMovedKeysOf:))
+            for topic in names {
+                gaps += ofTables[topic] ?? []
+                let changes = try MirroredSettings(originals.of(topic), of: topic, level: level) {
+                    _ in
                 }
-                let changes = try MirroredSettings(of: topic, in: source, for: target) { _ in }
-                    .changes(from: target.configs(of: .topic(topic))).filter { $0.value != nil }
+                .changes(from: copies.of(topic)).filter { $0.value != nil }
                 guard !changes.isEmpty else { continue }
                 gaps.append(
                     "topic \(topic) differs from its original in \(changes.map { ImpliedValues.setting(of: $0.key) }.joined(separator: ", ")); "

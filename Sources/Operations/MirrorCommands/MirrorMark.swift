@@ -21,6 +21,11 @@ struct MirrorMark {
             () throws(ClientError) in
             try target.configs(of: .topic(topic), keys: [Self.flag, Self.id], at: broker)
         }
+        self.init(configs)
+    }
+
+    /// The same from the settings of the topic.
+    init?(_ configs: [DescribeConfigsResponse.Results.Configs]) {
         isClosed = configs.contains { $0.name == Self.flag && $0.value == "true" }
         originalID = configs.first { $0.name == Self.id }?.value ?? ""
         guard isClosed || !originalID.isEmpty else { return nil }

@@ -23,8 +23,9 @@ final class MirrorOverview: Sendable {
         /// By the id of the copy and the partition; they stay while no leader reports.
         var places: [Uuid: [Int32: CopyProgress]] = [:]
         var ids: [String: Uuid] = [:]
-        /// The partitions whose copying has failed in a way that does not pass, by the id of the copy.
-        var halted: [Uuid: Set<Int32>] = [:]
+        /// The partitions whose copying has failed in a way that does not pass, by the id of the copy, with their errors.
+        var halted: [Uuid: [Int32: String]] = [:]
+        var checkpoint: Timestamp?
         var leftOutCount: Int = 0
         var gap: String = ""
         var byteCount: Int64 = 0
@@ -78,9 +79,19 @@ final class MirrorOverview: Sendable {
     /// Whether the copying of a partition cannot go on without an operator.
     func hasStopped(_ partition: PartitionName) -> Bool {
         state.withLock { state in
-            state.ids[partition.topic].flatMap { state.halted[$0]?.contains(partition.index) }
-                == true
+            state.ids[partition.topic].flatMap { state.halted[$0]?[partition.index] } != nil
         }
+    }
+
+    /// The topics that have such a partition, each with an error.
+    var stopped: [String: String] {
+        state.withLock { state in state.ids.compactMapValues { state.halted[$0]?.values.min() } }
+    }
+
+    /// The latest checkpoint of this run.
+    var checkpoint: Timestamp? {
+        get { state.withLock { $0.checkpoint } }
+        set { state.withLock { $0.checkpoint = newValue } }
     }
 
     /// A report has only the text of an error, which ends with its code.
@@ -99,7 +110,7 @@ final class MirrorOverview: Sendable {
             state.halted = [:]
             for entry in reports.flatMap(\.partitions)
             where Self.lastingErrors.contains(where: (entry.errorMessage ?? "").hasSuffix) {
-                state.halted[entry.topicId, default: []].insert(entry.partitionIndex)
+                state.halted[entry.topicId, default: [:]][entry.partitionIndex] = entry.errorMessage
             }
             for entry in reports.flatMap(\.partitions) where entry.sourceEndOffset >= 0 {
                 state.places[entry.topicId]?[entry.partitionIndex] = CopyProgress(
@@ -128,6 +139,12 @@ final class MirrorOverview: Sendable {
 
     // MARK: The end
 
+    /// Forgets how an earlier run has ended, and that its reports were current.
+    func start() {
+        note([])
+        state.withLock { ($0.isStopped, $0.failure) = (false, nil) }
+    }
+
     func stop() { state.withLock { $0.isStopped = true } }
 
     /// Why the command has to end; nil while it can go on.
@@ -153,7 +170,10 @@ final class MirrorOverview: Sendable {
                 newBytes: state.byteCount - last.byteCount, fewerLeft: last.left - left,
                 milliseconds: max(1, now.milliseconds(since: last.time)),
                 waiting: state.partitionCount - state.current.count,
-                topicsLeftOut: state.leftOutCount)
+                topicsLeftOut: state.leftOutCount,
+                checkpointAgeMs: state.checkpoint.map {
+                    max(0, Timestamp.now().rawValue - $0.rawValue)
+                })
         }
     }
 }
@@ -172,6 +192,8 @@ struct MirrorProgress: Equatable {
     var waiting = 0
     /// How many topics should be copied, and are not.
     var topicsLeftOut: Int = 0
+    /// Nil before the first checkpoint.
+    var checkpointAgeMs: Int64?
 
     private var bytesPerSecond: Int64 { newBytes * 1000 / milliseconds }
 
@@ -188,6 +210,8 @@ struct MirrorProgress: Equatable {
             + "\(ByteCount.text(bytesPerSecond))/s"
             + (waiting > 0 ? ", \(Count.of(waiting, "partition")) waiting" : "")
             + (topicsLeftOut > 0 ? ", \(Count.of(topicsLeftOut, "topic")) left out" : "")
+            + (checkpointAgeMs.map { ", checkpoint \(LengthOfTime(seconds: $0 / 1000).words) old" }
+                ?? "")
         let rest: String = topicsLeftOut > 0 ? "the rest " : ""
         guard recordsLeft > 0 else { return waiting > 0 ? copied : "\(copied), \(rest)up to date" }
         let time = secondsLeft.map { ", about \(LengthOfTime(seconds: $0).words) left" } ?? ""
@@ -200,6 +224,7 @@ struct MirrorProgress: Equatable {
             ("bytesPerSecond", JSON(bytesPerSecond)), ("recordsBehind", JSON(recordsLeft)),
             ("secondsLeft", secondsLeft.map { JSON($0) } ?? .null),
             ("partitionsWaiting", JSON(waiting)), ("topicsLeftOut", JSON(topicsLeftOut)),
+            ("checkpointAgeMs", checkpointAgeMs.map { JSON($0) } ?? .null),
         ])
     }
 }

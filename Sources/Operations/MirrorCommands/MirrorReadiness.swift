@@ -3,6 +3,7 @@ import Commands
 import KafkaClient
 import KafkaMessages
 import KafkaProtocol
+import Mirroring
 import Syscalls
 
 /// The checks before copies are opened: no record, position of a group, setting or protection may be missing.
@@ -15,11 +16,16 @@ struct MirrorReadiness {
     private let isForced: Bool
     /// The settings that each topic is to get when it is opened.
     private(set) var settings: [String: [(key: String, value: String?)]] = [:]
+    /// What the stored checkpoints say about the copies.
+    let losses: FailoverLosses
+    /// The permissions that the other cluster has taken away, and that would hold again.
+    private var revoked: [String] = []
     private var protections: [String] = []
     private var offsets: MirrorGaps = MirrorGaps()
     private var queues: MirrorGaps = MirrorGaps()
     private var records: [String] = []
     private var torn: [String] = []
+    private let hasClosed: Bool
 
     private static let copying: String = "`strom mirror --until-caught-up` with the same options"
 
@@ -35,30 +41,48 @@ struct MirrorReadiness {
         // The topics that an interrupted run has opened may have new records and offsets.
         let closed = copies.filter(\.mark.isClosed)
         let names = closed.map(\.name)
+        hasClosed = !closed.isEmpty
+        let standby: StandbyState = try StandbyState(target)
+        losses = FailoverLosses(opening: names, mirror, standby)
         if let source, !isForced, !closed.isEmpty {
-            try checkTopics(names, source, target)
+            try checkTopics(names, source, standby)
             try check(closed.flatMap(\.partitions), source, target)
         }
         records = isForced ? [] : try comparison?.records(of: copies) ?? []
-        let validation = source.map { MirroredValidation(of: names, source: $0, target: target) }
-        settings = validation?.settings ?? [:]
+        let validation: MirroredValidation = MirroredValidation(
+            of: names, source: source, target: target, standby, isForced: isForced)
+        settings = validation.settings
         offsets = comparison?.offsets(in: closed.flatMap(\.partitions)) ?? MirrorGaps()
+        let compared: (others: [String], revoked: [String]?)? = source.map {
+            MirroredProtections(source: $0, target: target).gaps(of: copies.map(\.name), standby)
+        }
         protections =
-            source.map {
-                MirroredProtections(source: $0, target: target).gaps(of: copies.map(\.name))
-            } ?? [
-                "the old cluster does not answer, so its ACLs, quotas and schema validation are not compared"
-            ]
-        protections += validation?.gaps ?? []
-        protections += comparison?.settings(of: names) ?? []
+            compared?.others ?? [
+                "the old cluster does not answer, so its latest changes of ACLs, quotas and settings are not compared"
+            ] + losses.gaps(.risks, .settings)
+        revoked =
+            compared?.revoked
+            ?? losses.sources.sorted().flatMap {
+                MirroredProtections.revoked(by: $0, in: target, standby)
+            }
+        if isForced, let refusal = standby.refusal {
+            revoked.append("revoked permissions are not looked for: \(refusal.message)")
+        }
+        protections += validation.gaps
+        protections += comparison?.settings(of: names, level: standby.level) ?? []
         queues = comparison?.queues(of: names) ?? MirrorGaps()
+        if source == nil {
+            offsets.losses = losses.gaps(.offsets)
+            queues.losses = losses.gaps(.queues)
+        }
         let hidden: [String] = MirrorSide.gaps(or: "hidden topics are not looked for") {
             () throws(ClientError) in
             guard let source else { return [] }
             return try mirror.hiddenTopics(in: source)
         }
         let ofClosed: [String] =
-            closed.isEmpty ? [] : protections + offsets.losses + queues.losses + hidden
+            closed.isEmpty
+            ? [] : (isForced ? [] : revoked) + protections + offsets.losses + queues.losses + hidden
         try mirror.check(gaps: records + ofClosed, refused: !isForced)
         try target.requireClusterVersion()
         for warning in hidden + offsets.doubts { Notice.print(warning) }
@@ -75,21 +99,28 @@ struct MirrorReadiness {
         try mirror.check(gaps: records, refused: !isForced)
     }
 
+    /// Refuses a failover that would give a revoked permission back, unless --accept-gaps is given.
+    func checkPermissions() throws(Failure) {
+        if hasClosed { try mirror.check(gaps: revoked, refused: true) }
+    }
+
     /// What the copies lack, under the keys of `finish --json`.
     var gaps: [(key: String, sentences: [String])] {
-        [
-            ("missingProtections", protections),
+        let late: [String] =
+            isForced ? [losses.sentence(at: .now())].compactMap { $0 } + losses.records : []
+        return [
+            ("missingProtections", revoked + protections),
             ("missingInShareGroups", queues.losses + queues.doubts),
-            ("missingOffsets", offsets.losses), ("missingRecords", records),
+            ("missingOffsets", offsets.losses), ("missingRecords", late + records),
             ("tornTransactions", torn),
         ]
     }
 
     /// Refuses if the other cluster has topics or partitions without a copy, or lacks the original of one.
-    private func checkTopics(_ copies: [String], _ source: KafkaClient, _ target: KafkaClient)
+    private func checkTopics(_ copies: [String], _ source: KafkaClient, _ standby: StandbyState)
         throws
     {
-        let present = try target.topicsByName()
+        let present = standby.topics
         let originals = try source.topicsByName()
         if let name = mirror.topics.first(where: { originals[$0] == nil && mirror.includes($0) }) {
             try MirrorSide.old.checkMissing(name, in: source)
@@ -112,7 +143,7 @@ struct MirrorReadiness {
                     "topic \(name) is not copied",
                     advice: "Run \(Self.copying), or leave it out with --exclude \(name).")
             }
-            guard let mark = try MirrorMark(of: name, in: target) else {
+            guard let mark = try standby.mark(of: name) else {
                 throw Failure(
                     "topic \(name) exists here, and is no copy",
                     advice: "If it was opened before, leave it out with --exclude \(name). "
@@ -161,20 +192,5 @@ struct MirrorReadiness {
                 "\(what) of the other cluster \(missing > 1 ? "are" : "is") not copied",
                 advice: "Stop its producers, and run \(Self.copying).")
         }
-    }
-}
-
-extension MirrorOptions {
-    /// The copied topics that are to be opened.
-    func copies(in target: KafkaClient) throws(ClientError) -> [MirrorOpener.Copy] {
-        var found: [MirrorOpener.Copy] = []
-        for topic in try target.metadata(of: nil).topics {
-            guard let name = topic.name, includes(name),
-                let mark = try MirrorMark(of: name, in: target)
-            else { continue }
-            let partitions = topic.partitions.map { PartitionName(name, $0.partitionIndex) }
-            found.append(MirrorOpener.Copy(name: name, partitions: partitions, mark: mark))
-        }
-        return found
     }
 }

@@ -18,6 +18,9 @@ struct MirrorRun: ParsableCommand {
             can be read, but only `strom mirror` writes to them until
             `strom mirror finish`.
 
+            Every five seconds it stores a checkpoint: the time before which this cluster
+            has everything. ACLs and quotas that it has copied go when their originals do.
+
             The brokers fetch the records themselves, so they must reach the other
             cluster. It can be stopped at any time, and goes on where it was. If the
             other cluster has meanwhile purged a deletion or the end of a transaction
@@ -70,6 +73,7 @@ struct MirrorRun: ParsableCommand {
         let progress: MirrorProgress? = try session.run(
             connections: connections, rate: rate, untilCaughtUp: untilCaughtUp
         ) { pauseMs in
+            guard signal == nil else { return false }
             signal = try signals.wait(milliseconds: Int32(pauseMs))
             if signal != nil { Signals.endAtNext() }
             if Instant.now().milliseconds(since: lastReport) >= Self.reportMs {

@@ -12,8 +12,8 @@ struct MirrorSession {
     private let target: ClusterAccess
     private let overview: MirrorOverview = MirrorOverview()
     private let follower: MirroredCluster
-
-    private static let updateMs: Int64 = 5000
+    /// The follower's client of the other cluster.
+    private let origin: KafkaClient
 
     /// Connects to both clusters, and changes nothing.
     init(_ options: MirrorOptions, from source: ClusterAccess, to target: ClientOptions) throws {
@@ -21,8 +21,8 @@ struct MirrorSession {
         self.source = source
         self.target = try target.access()
         let client: KafkaClient = try target.client()
-        follower = MirroredCluster(
-            options, from: try source.connected(), to: client, overview: overview)
+        origin = try source.connected()
+        follower = MirroredCluster(options, from: origin, to: client, overview: overview)
         // Some logins cannot be passed to the brokers; this fails for them before any topic is created.
         _ = try source.forBrokers()
         try client.requireClusterVersion()
@@ -41,11 +41,16 @@ struct MirrorSession {
 
     /// Copies until everything is copied, or `pause` returns false; that is given the milliseconds to wait.
     ///
+    /// It is also called without a wait while the other cluster does not answer, and must go on returning false.
+    ///
     /// - Returns: the last progress, or nil if `pause` has ended the run.
-    func run(connections: Int, rate: Int?, untilCaughtUp: Bool, pause: (Int) throws -> Bool) throws
+    func run(
+        connections: Int, rate: Int?, untilCaughtUp: Bool, pause: @escaping (Int) throws -> Bool
+    ) throws
         -> MirrorProgress?
     {
-        try follower.update()
+        overview.start()
+        try follower.update(afresh: true)
         try options.check(gaps: follower.gaps)
         // Copies that exist are kept up to date in spite of a gap, and the brokers raise an alert for it.
         try options.check(gaps: follower.risks, refused: overview.topics.isEmpty)
@@ -72,24 +77,29 @@ struct MirrorSession {
     }
 
     /// Follows the other cluster until everything is copied or the copying has failed; false if `pause` ends that.
-    private func watch(untilCaughtUp: Bool, _ pause: (Int) throws -> Bool) throws -> Bool {
-        var lastUpdate = Instant.now()
+    private func watch(untilCaughtUp: Bool, _ pause: @escaping (Int) throws -> Bool) throws -> Bool
+    {
         var isEnding: Bool = false
-        defer { follower.notifyOfGaps() }
+        origin.isAbandoned = { (try? pause(0)) == false }
+        defer {
+            origin.isAbandoned = { false }
+            follower.notifyOfGaps()
+        }
         while true {
             follower.notifyOfGaps()
-            guard try pause(200) else { return false }
+            // The last checkpoint may be the pause of a switch.
+            guard try pause(isEnding ? 50 : 200) else { return false }
             if overview.failure != nil { return true }
-            if untilCaughtUp, !isEnding, overview.isCaughtUp {
-                try follower.update(isLast: true)
-                isEnding = true
-            }
-            if isEnding, try follower.completeGroups() { return true }
-            guard Instant.now().milliseconds(since: lastUpdate) >= Self.updateMs else { continue }
-            lastUpdate = .now()
             do {
-                if !isEnding { try follower.update() }
+                if untilCaughtUp, !isEnding, overview.isCaughtUp {
+                    isEnding = true
+                    try follower.update(afresh: true)
+                }
+                if !isEnding, follower.isDue { try follower.update() }
+                if try follower.completeCheckpoint(), isEnding { return true }
             } catch let error as ClientError {
+                guard try pause(0) else { return false }
+                guard !isEnding else { throw error }
                 Notice.print("\(error.message); trying again")
             }
         }

@@ -1,8 +1,11 @@
+import Bytes
 import Commands
 import KafkaClient
 import KafkaMessages
+import Mirroring
+import Syscalls
 
-/// Copies everything but the records to the new cluster: topics, groups, ACLs and quotas.
+/// Copies everything but the records to the new cluster, and stores a checkpoint when those have arrived too.
 ///
 /// Each update compares the two clusters and changes what differs, so it can be repeated at any time.
 final class MirroredCluster {
@@ -12,16 +15,25 @@ final class MirroredCluster {
     private let overview: MirrorOverview
     private var topics: MirroredTopics
     private let protections: MirroredProtections
-    private lazy var groups: MirroredGroups = MirroredGroups(
-        from: source, to: target, overview: overview
-    ) { [unowned self] in notify($0) }
-    private var quotaLosses: [String] = []
+    private let groups: MirroredGroups
+    private var findings: MirrorCheckpoints.Findings
+    private var storesEntries: Bool = false
+    private var pending: PendingCheckpoint?
+    /// When the latest update began, and the latest checkpoint.
+    private var began: (update: Instant, checkpoint: Instant) = (.now(), .now())
+    private var groupGaps: MirroredGroups.Gaps = MirroredGroups.Gaps()
+    private var exposure: MirroredProtections.Exposure = MirroredProtections.Exposure()
+    private var quotaGaps: MirrorGaps = MirrorGaps()
     /// The gaps for which new copies are refused: weaker protection, and records that are missing or outdated.
-    private(set) var risks: [String] = []
+    private var refusals: [String] = []
     /// The gaps that only a restart of the new cluster can close, so they are computed once.
     private lazy var otherGaps = protections.otherGaps()
     /// The notices that were printed, so that each appears only once.
     private var printedNotices: Set<String> = []
+
+    private static let updateMs: Int64 = 5000
+    /// After so long, a notice says which partition the checkpoint waits for.
+    private static let noticeMs: Int64 = 30_000
 
     init(
         _ options: MirrorOptions, from source: KafkaClient, to target: KafkaClient,
@@ -33,46 +45,127 @@ final class MirroredCluster {
         self.overview = overview
         topics = MirroredTopics(from: source, to: target)
         protections = MirroredProtections(source: source, target: target)
+        groups = MirroredGroups(
+            from: source, to: target, overview: overview, includes: options.includes)
+        var random: SystemRandomNumberGenerator = SystemRandomNumberGenerator()
+        findings = .init(
+            run: "\(Uuid.random(using: &random))", source: .init(id: "", address: options.from),
+            includes: options.includes)
     }
 
-    /// The topics that should be copied, and were not at the last update.
-    var leftOut: [String] { topics.leftOut }
+    /// The topics that should be copied, and are not.
+    var leftOut: [String] { Set(topics.leftOut).union(overview.stopped.keys).sorted() }
+
+    /// The gaps for which the brokers raise the alert `unsafeCopy`.
+    var risks: [String] { refusals + exposure.revoked }
 
     /// The ways in which the new cluster was more open than the old one at the last update, and what it lacked.
-    var gaps: [String] { risks + groups.losses + topics.gaps + quotaLosses }
+    var gaps: [String] {
+        risks + groupGaps.offsets.losses + groupGaps.queues.losses + topics.gaps + quotaGaps.losses
+    }
 
-    /// Copies what has changed; with `isLast`, the groups are to get the positions that they have now.
-    func update(isLast: Bool = false) throws {
+    /// Whether it is time for an update, or for the next checkpoint after one that took long.
+    var isDue: Bool {
+        Instant.now().milliseconds(since: pending == nil ? began.checkpoint : began.update)
+            >= Self.updateMs
+    }
+
+    /// Copies what has changed, and begins a checkpoint unless one is waiting; `afresh` drops that one.
+    func update(afresh: Bool = false) throws {
+        if afresh { pending = nil }
+        began = (.now(), pending == nil ? .now() : began.checkpoint)
+        let time: Timestamp = .now()
+        findings.source = .init(id: try source.clusterID(), address: options.from)
+        let standby: StandbyState = try StandbyState(target)
+        storesEntries = standby.storesEntries
+        if !storesEntries {
+            let reason: String = standby.refusal?.message ?? "that needs `strom cluster upgrade`"
+            notify(
+                "no checkpoint is stored, and no removal of an ACL or a quota is copied: \(reason)")
+        }
         // The ACLs come first, so that no copy is ever without them.
-        var exposure: MirroredProtections.Exposure = protections.copyAcls()
+        exposure = protections.copyAcls(from: findings.source.id, standby)
         exposure.general += otherGaps
         let hidden: [String] = try options.hiddenTopics(in: source)
-        let copies: [MirrorOverview.Topic] = try topics.update(options, notify) { name, isFirst in
+        // The positions come before the topics, so that the checkpoint waits for every topic that has their output.
+        let positions: MirroredGroups.Positions? = pending == nil ? groups.read() : nil
+        let copies: [MirrorOverview.Topic] = try topics.update(
+            options, standby, from: findings.source, notify
+        ) { [exposure] name, isFirst in
             // A mirror that has begun would only miss more if it refused new topics for hidden ones.
             exposure.gaps(of: [name]) + (isFirst ? hidden : [])
         }
-        risks =
-            exposure.gaps(of: copies.map(\.name) + topics.refused) + hidden + topics.outdated
+        refusals = exposure.gaps(of: copies.map(\.name) + topics.refused) + hidden + topics.outdated
         overview.gap = options.acceptGaps ? "" : risks.joined(separator: "; ")
         overview.copy(copies, leavingOut: topics.leftOut.count)
-        quotaLosses = protections.copyQuotas()
-        try groups.update(afresh: isLast)
+        quotaGaps = protections.copyQuotas(from: findings.source.id, standby)
+        if let positions {
+            if findings.previous == nil { groupGaps = positions.gaps }
+            pending = PendingCheckpoint(
+                at: time, positions, isWhole: !exposure.isInterrupted && !quotaGaps.isInterrupted,
+                topics: copies, originals: topics.originals)
+        }
+        try store(nil)
+    }
+
+    /// Writes the positions and stores the checkpoint if their records are copied; returns whether none waits any more.
+    func completeCheckpoint() throws(ClientError) -> Bool {
+        if let late = try pending?.firstLate(from: source, to: target, overview) {
+            if Instant.now().milliseconds(since: began.checkpoint) >= Self.noticeMs {
+                notify("the checkpoint and the offsets of groups wait for the records of \(late)")
+            }
+            return false
+        }
+        guard let checkpoint = pending.take() else { return true }
+        groupGaps = groups.write(checkpoint.positions)
+        guard checkpoint.isWhole, !groupGaps.isInterrupted else { return true }
+        try store((checkpoint.time, checkpoint.completed))
+        findings.previous = (checkpoint.time, checkpoint.originals)
+        overview.checkpoint = checkpoint.time
+        return true
+    }
+
+    /// Stores what is copied and what is not, and the checkpoint of the topics that have `completed` it.
+    private func store(_ completed: (time: Timestamp, topics: Set<String>)?) throws(ClientError) {
+        guard storesEntries else { return }
+        findings.topics = topics.findings
+        for (name, failure) in overview.stopped where findings.topics[name]?.state == .waiting {
+            findings.topics[name]?.state = .stopped
+            findings.topics[name]?.reason = "topic \(name) cannot be copied: \(failure)"
+        }
+        findings.gaps[.risks] = refusals
+        findings.gaps[.settings] =
+            topics.gaps + quotaGaps.losses + quotaGaps.doubts + exposure.doubts
+        if !groupGaps.isInterrupted {
+            findings.gaps[.offsets] = groupGaps.offsets.losses + groupGaps.offsets.doubts
+            findings.gaps[.queues] = groupGaps.queues.losses + groupGaps.queues.doubts
+        }
+        do throws(ClientError) {
+            let stored: MirrorCheckpoints = MirrorCheckpoints(try target.mirrorEntries())
+            for step in stored.changes(for: findings, completed: completed) {
+                try target.store(step)
+            }
+        } catch {
+            guard error.isLasting else { throw error }
+            notify("no checkpoint is stored: \(error.message)")
+        }
     }
 
     /// Prints the gaps that it has not printed yet.
     func notifyOfGaps() {
-        gaps.forEach(notify)
+        (gaps + groupGaps.offsets.doubts + groupGaps.queues.doubts + quotaGaps.doubts
+            + exposure.doubts).forEach(notify)
         for name in topics.refused {
             notify("topic \(name) is not copied because of that gap; --accept-gaps copies it")
         }
     }
 
-    /// Copies the positions of the groups if their records are copied, and returns whether none wait any more.
-    func completeGroups() throws -> Bool {
-        try groups.writeIfDue()
-    }
-
     private func notify(_ sentence: String) {
         if printedNotices.insert(sentence).inserted { Notice.print(sentence) }
     }
+}
+
+extension KafkaClient {
+    /// The id of the cluster that answers now.
+    func clusterID() throws(ClientError) -> String { try metadata(of: []).clusterId ?? "" }
 }

@@ -2,12 +2,13 @@ import Administration
 import KafkaClient
 import KafkaMessages
 import KafkaProtocol
+import Mirroring
 import Security
 
 /// Copies ACLs and quotas for `strom mirror`, and reports where the new cluster is less protected than the old one.
 ///
-/// Without this, mirrored data could become readable by users whom the old cluster keeps out. ACLs are only added:
-/// extra ones in the new cluster are reported, not deleted. An ALLOW that is dormant in the old cluster is so in the new one.
+/// Without this, mirrored data could become readable by users whom the old cluster keeps out. ``AclDifference``
+/// says which ACLs go. An ALLOW that is dormant in the old cluster is so in the new one.
 struct MirroredProtections {
     let source: KafkaClient
     let target: KafkaClient
@@ -22,6 +23,11 @@ struct MirroredProtections {
         var general: [String] = []
         /// The entries that allow reading only in the new cluster.
         var extra: [Acl] = []
+        /// A sentence for each permission that the old cluster has revoked, and that holds in the new one.
+        var revoked: [String] = []
+        /// One for each DENY that it has removed, and that stays.
+        var doubts: [String] = []
+        var isInterrupted: Bool = false
 
         /// A sentence for each way that concerns one of these topics.
         func gaps(of topics: [String]) -> [String] {
@@ -29,49 +35,140 @@ struct MirroredProtections {
         }
     }
 
-    /// Copies ACLs, and returns where the new cluster's are more open all the same.
-    func copyAcls() -> Exposure {
-        var extra: [Acl] = []
-        let failures: [String] = attempt("ACLs") { () throws(ClientError) in
-            let difference = try compareAcls()
-            extra = difference.extra.filter { $0.decides(about: .read) }
-            for acls in Self.requests(creating: difference.missing) {
-                try MirrorSide.new.needing("ALTER on the cluster") { () throws(ClientError) in
+    /// The key of the entry that says why the ACLs of a source do not follow it; its value is empty if they do.
+    private static func failureKey(_ id: String) -> String { "permissions/\(id)" }
+
+    /// Makes the ACLs follow those of the cluster `id`, and returns where they are more open all the same.
+    func copyAcls(from id: String, _ standby: StandbyState) -> Exposure {
+        var exposure: Exposure = Exposure()
+        var known: CopyOrigins = CopyOrigins("acl", of: id, in: standby.entries)
+        var gaps: MirrorGaps = MirrorGaps()
+        gaps.add(or: "ACLs are not copied") { () throws(ClientError) in
+            guard let originals = try acls(of: source, .old) else { return MirrorGaps() }
+            let difference: AclDifference = try compare(originals, of: id, known, standby)
+            exposure.extra = difference.extra.filter { $0.decides(about: .read) }
+            exposure.revoked = difference.unremoved.map(\.sentence)
+            exposure.doubts = difference.denying.map {
+                "the old cluster has removed \($0), which stays in the new one until you delete it"
+            }
+            try store(known.replace(by: difference.origins.map { ("\($0)", $1) }), standby)
+            try MirrorSide.new.needing("ALTER on the cluster") { () throws(ClientError) in
+                for acls in Self.requests(creating: difference.missing) {
                     try target.createAcls(acls)
                 }
-            }
-            return nil
-        }
-        return Exposure(general: failures, extra: extra)
-    }
-
-    /// Copies quotas, and returns a sentence if that fails.
-    func copyQuotas() -> [String] {
-        attempt("quotas") { () throws(ClientError) in
-            for quota in try missingQuotas() {
-                try MirrorSide.new.needing("ALTER_CONFIGS on the cluster") {
-                    () throws(ClientError) in
-                    try target.changeQuotas(
-                        of: quota.entity, quota.values.map { ($0.key, $0.value) })
+                for acls in Self.requests(creating: difference.removed).reversed() {
+                    _ = try target.deleteAcls(matching: acls.map { AclFilter($0) })
                 }
             }
-            return nil
+            exposure.revoked = difference.revoked.map(\.sentence)
+            let removed: Set<Acl> = Set(difference.removed)
+            let left: [(acl: Acl, origin: CopyOrigins.Origin)] = difference.origins.filter {
+                !removed.contains($0.acl)
+            }
+            try store(known.replace(by: left.map { ("\($0)", $1) }), standby)
+            return MirrorGaps()
         }
+        exposure.general = gaps.losses
+        let failure: String = String(gaps.losses.joined().prefix(1000))
+        // If no ACL of the source is known, none can be given back.
+        if !gaps.isInterrupted, failure.isEmpty || !known.isEmpty,
+            standby.entries[Self.failureKey(id)] != failure
+        {
+            gaps.add(or: "ACLs") { () throws(ClientError) in
+                try store([Self.failureKey(id): failure], standby)
+                return MirrorGaps()
+            }
+        }
+        exposure.isInterrupted = gaps.isInterrupted
+        return exposure
+    }
+
+    /// Makes the quotas follow those of the cluster `id`.
+    func copyQuotas(from id: String, _ standby: StandbyState) -> MirrorGaps {
+        var gaps: MirrorGaps = MirrorGaps()
+        var known: CopyOrigins = CopyOrigins("quota", of: id, in: standby.entries)
+        gaps.add(or: "quotas are not copied") { () throws(ClientError) in
+            try MirroredQuotas(source: source, target: target, hadAny: !known.isEmpty).follow(known)
+            {
+                origins throws(ClientError) in try store(known.replace(by: origins), standby)
+            }
+        }
+        return gaps
+    }
+
+    /// Records the ACLs and quotas that the source has now as copied from it, as when a primary becomes its standby.
+    func adopt() throws(ClientError) {
+        let id: String = try source.clusterID()
+        let entries: [String: String] = try target.mirrorEntries()
+        let texts: [String: [String]] = [
+            "acl": try acls(of: source, .old)?.map(\.description) ?? [],
+            "quota": try MirroredQuotas(source: source, target: target).texts,
+        ]
+        for (kind, texts) in texts {
+            var known: CopyOrigins = CopyOrigins(kind, of: id, in: entries)
+            try target.store(known.replace(by: texts.map { ($0, .init(isCopied: true)) }))
+        }
+        try target.store([Self.failureKey(id): nil])
+    }
+
+    private func store(_ changes: MirrorCheckpoints.Changes, _ standby: StandbyState)
+        throws(ClientError)
+    {
+        guard standby.storesEntries else { return }
+        try target.store(changes)
     }
 
     /// Returns a sentence for each way in which the new cluster is more open, in general or for these topics.
-    func gaps(of topics: [String]) -> [String] {
-        var extra: [Acl] = []
+    ///
+    /// Those for permissions that the old cluster has revoked are in `revoked`, which is nil if its ACLs cannot be read.
+    func gaps(of topics: [String], _ standby: StandbyState) -> (
+        others: [String], revoked: [String]?
+    ) {
+        var difference: AclDifference?
         let lacking =
             attempt("ACLs") { () throws(ClientError) in
-                let difference = try compareAcls()
-                extra = difference.extra
-                return missing(difference.missing.count, "ACL")
+                guard let originals = try acls(of: source, .old) else { return nil }
+                let id: String = try source.clusterID()
+                difference = try compare(
+                    originals, of: id, CopyOrigins("acl", of: id, in: standby.entries), standby)
+                return missing(
+                    difference?.missing.filter { $0.permission == .allow }.count ?? 0, "ACL")
             }
             + attempt("quotas") { () throws(ClientError) in
-                missing(try missingQuotas().count, "quota")
+                missing(try MirroredQuotas(source: source, target: target).missingCount, "quota")
             } + otherGaps()
-        return lacking + Self.gaps(allowing: extra, on: topics)
+        return (
+            lacking + Self.gaps(allowing: difference?.extra ?? [], on: topics),
+            difference.map { difference in
+                difference.unremoved.map(\.sentence)
+                    + difference.missing.filter { $0.permission == .deny }.map {
+                        "the ACL \($0) of the old cluster is not copied"
+                    }
+            }
+        )
+    }
+
+    /// The same sentences without the cluster `id`, from what its mirror has stored.
+    static func revoked(by id: String, in target: KafkaClient, _ standby: StandbyState) -> [String]
+    {
+        let known: CopyOrigins = CopyOrigins("acl", of: id, in: standby.entries)
+        let failure: [String] = [standby.entries[failureKey(id)] ?? ""].filter { !$0.isEmpty }.map {
+            "the old cluster may have revoked permissions, since \($0)"
+        }
+        guard known.hasRevoked else { return failure }
+        let own: MirroredProtections = MirroredProtections(source: target, target: target)
+        return failure
+            + MirrorSide.gaps(or: "the old cluster has revoked permissions") {
+                () throws(ClientError) in
+                let present: [Acl] = try own.acls(of: target, .new) ?? []
+                var around: AclDifference.Surroundings = surroundings(of: id, standby)
+                around.allowsEveryone.new = own.allowsEveryone(target) != false
+                return AclDifference(
+                    originals: present.filter { known["\($0)"]?.isRevoked != true },
+                    present: present,
+                    known, around
+                ).unremoved.map(\.sentence)
+            }
     }
 
     /// A sentence if some of the ACLs that only the new cluster has concern these topics.
@@ -117,27 +214,37 @@ struct MirroredProtections {
         }
     }
 
-    /// Returns the ACLs that the new cluster lacks, and the ALLOW entries that only the new cluster has.
-    ///
-    /// Principals with CLUSTER_ACTION are left out of the extra entries. They are the brokers and the user of this
-    /// command, which need permissions of their own in the new cluster.
-    private func compareAcls() throws(ClientError) -> (missing: [Acl], extra: [Acl]) {
-        guard let originals = try acls(of: source, .old) else { return ([], []) }
-        guard let present = try acls(of: target, .new).map(Set.init) else {
+    private func compare(
+        _ originals: [Acl], of id: String, _ known: CopyOrigins, _ standby: StandbyState
+    )
+        throws(ClientError) -> AclDifference
+    {
+        guard let present = try acls(of: target, .new) else {
             throw .refused(
                 .securityDisabled, subject: "the new cluster",
                 message: "there is no authorizer, so everybody can read and change everything; "
                     + "set authorizer.class.name on its nodes")
         }
-        let allowing = present.filter { $0.permission == .allow }
-        let operators = allowing.filter {
-            $0.pattern.type == .cluster && $0.decides(about: .clusterAction)
-                && $0.principal != Acl.everybody
-        }.map(\.principal)
-        return (
-            originals.filter { !present.contains($0) },
-            Array(allowing.subtracting(originals).filter { !operators.contains($0.principal) })
-        )
+        var around: AclDifference.Surroundings = Self.surroundings(of: id, standby)
+        if !Set(present).isSubset(of: originals), allowsEveryone(target) != false {
+            around.allowsEveryone = (true, allowsEveryone(source) == true)
+        }
+        if standby.storesEntries, standby.entries[Self.failureKey(id)] == nil,
+            !around.copies.isEmpty
+        {
+            around.predatesOrigins = try source.topicsByName().keys.contains {
+                standby.copies[$0] != nil && standby.entry(of: $0)?.source.id ?? id == id
+            }
+        }
+        return AclDifference(originals: originals, present: present, known, around)
+    }
+
+    private static func surroundings(of id: String, _ standby: StandbyState)
+        -> AclDifference.Surroundings
+    {
+        AclDifference.Surroundings(
+            copies: standby.copies.keys.filter { standby.entry(of: $0)?.source.id ?? id == id },
+            open: standby.topics.keys.filter { standby.copies[$0] == nil })
     }
 
     /// Nil if the cluster has no authorizer.
@@ -151,28 +258,6 @@ struct MirroredProtections {
         } catch {
             guard case .refused(.securityDisabled, _, _) = error else { throw error }
             return nil
-        }
-    }
-
-    private func missingQuotas() throws(ClientError) -> [EntityQuotas] {
-        let originals = try quotas(of: source, .old)
-        guard !originals.isEmpty else { return [] }
-        let present = try quotas(of: target, .new)
-        return originals.filter { quota in
-            !present.contains { copy in
-                copy.entity.count == quota.entity.count
-                    && quota.entity.allSatisfy(copy.entity.contains)
-                    && quota.values.allSatisfy { copy.values[$0.key] == $0.value }
-            }
-        }
-    }
-
-    private func quotas(
-        of client: KafkaClient, _ side: MirrorSide
-    ) throws(ClientError) -> [EntityQuotas] {
-        let right = side == .old ? "DESCRIBE_CONFIGS" : "ALTER_CONFIGS"
-        return try side.needing("\(right) on the cluster") { () throws(ClientError) in
-            try client.quotas(of: [])
         }
     }
 

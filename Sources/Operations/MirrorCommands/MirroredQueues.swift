@@ -12,48 +12,90 @@ import KafkaProtocol
 struct MirroredQueues {
     let source: KafkaClient
     let target: KafkaClient
-    /// The topics that are copied; groups that read none of them are left out.
-    let topics: Set<String>
+    /// Whether a topic is copied; groups that read no such topic are left out.
+    let includes: (String) -> Bool
     /// How far the records are copied; nil to compare, and change nothing.
     let overview: MirrorOverview?
 
     /// What one group had stored in the old cluster at one moment.
     struct Stored {
         let group: String
+        let topics: Set<String>
+        /// Empty if they were refused.
+        let settings: [MirroredSettings.Config]
         var states: [(place: PartitionName, state: QueueState)] = []
     }
 
-    /// Follows the settings of the share groups and reads their states; `gaps` gets what cannot be copied.
+    /// What the old cluster has told about all share groups at once; what it lacks is asked for alone.
+    private struct Batch {
+        var starts: [String: [CommittedOffset]] = [:]
+        var settings: [String: [MirroredSettings.Config]] = [:]
+        var states: [String: [PartitionName: QueueState]] = [:]
+        /// The records of the partitions in which some group has stored no start.
+        var ranges: [PartitionName: Range<Int64>] = [:]
+    }
+
+    /// Reads the settings and the states of the share groups; `gaps` gets what cannot be copied.
     func read(_ groups: [GroupListing], noting gaps: inout MirrorGaps) -> [Stored] {
-        var found: [Stored] = []
-        for group in groups where group.isShare {
-            gaps.add(or: "the state of share group \(group.id) is not copied") {
-                () throws(ClientError) in
-                let starts = try MirrorSide.old.needing("DESCRIBE on group \(group.id)") {
-                    () throws(ClientError) in try source.startOffsets(of: group.id)
-                }.filter { topics.contains($0.topic) }
-                let firsts = try unstoredStarts(of: group.id, starts)
-                let begun = starts.filter { $0.offset.rawValue >= 0 || firsts[$0.place] != nil }
-                var own: MirrorGaps = MirrorGaps(
-                    losses: leftovers(of: group.id, beside: Set(begun.map(\.place)))
-                        + (try unknownRecords(of: group.id, from: firsts)))
-                guard !starts.isEmpty else { return own }
-                own.losses += updateSettings(of: group.id)
-                found.append(try readState(of: group.id, begun, unstored: firsts, noting: &own))
-                return own
+        let groups: [GroupListing] = groups.filter(\.isShare)
+        var batch: Batch = Batch()
+        gaps.add(or: "share groups are not copied") { () throws(ClientError) in
+            for (broker, groups) in Dictionary(grouping: groups, by: \.coordinator) {
+                batch.starts.merge(try source.startOffsets(ofGroups: groups.map(\.id), at: broker))
+                { $1 }
             }
+            return MirrorGaps()
+        }
+        for group in groups.map(\.id) where batch.starts[group] == nil {
+            gaps.add(or: "the state of share group \(group) is not copied") {
+                () throws(ClientError) in
+                batch.starts[group] = try MirrorSide.old.needing("DESCRIBE on group \(group)") {
+                    () throws(ClientError) in try source.startOffsets(of: group)
+                }
+                return MirrorGaps()
+            }
+        }
+        batch.starts = batch.starts.mapValues { $0.filter { includes($0.topic) } }
+        var found: [Stored] = []
+        gaps.add(or: "share groups are not copied") { () throws(ClientError) in
+            batch.settings = try source.configs(
+                ofGroups: Array(batch.starts.filter { !$1.isEmpty }.keys))
+            batch.states = try source.states(at: batch.starts)
+            let unstored: [PartitionName] = batch.starts.values.joined().filter {
+                $0.offset.rawValue < 0
+            }.map(\.place)
+            batch.ranges = try source.ranges(of: Array(Set(unstored)))
+            var all: MirrorGaps = MirrorGaps()
+            for (group, starts) in batch.starts.sorted(by: { $0.key < $1.key }) {
+                all.add(or: "the state of share group \(group) is not copied") {
+                    () throws(ClientError) in
+                    let firsts = unstoredStarts(of: group, starts, batch)
+                    let begun = starts.filter { $0.offset.rawValue >= 0 || firsts[$0.place] != nil }
+                    var own: MirrorGaps = MirrorGaps(
+                        losses: leftovers(of: group, beside: Set(begun.map(\.place)))
+                            + unknownRecords(of: group, in: firsts))
+                    guard !starts.isEmpty else { return own }
+                    found.append(
+                        try readState(of: group, begun, unstored: firsts, batch, noting: &own))
+                    return own
+                }
+            }
+            return all
         }
         return found
     }
 
     /// Copies or compares the dynamic settings of a group of any type, and returns a sentence for each one not copied.
-    func updateSettings(of group: String) -> [String] {
+    ///
+    /// If the old cluster has refused them, `originals` is empty, and they are asked for again.
+    func updateSettings(of group: String, to originals: [MirroredSettings.Config]) -> [String] {
         func own(_ config: MirroredSettings.Config) -> String? {
             config.configSource == ConfigSource.group.rawValue ? config.value : nil
         }
         do throws(ClientError) {
             let originals = try MirrorSide.old.needing("DESCRIBE_CONFIGS on group \(group)") {
-                () throws(ClientError) in try source.configs(of: .group(group))
+                () throws(ClientError) in
+                originals.isEmpty ? try source.configs(of: .group(group)) : originals
             }
             return try MirrorSide.new.needing("ALTER_CONFIGS on group \(group)") {
                 () throws(ClientError) in
@@ -77,30 +119,28 @@ struct MirroredQueues {
         }
     }
 
-    /// The first offsets of the partitions in which a group has acknowledged nothing, unless it starts there anyway.
+    /// The offsets of the partitions in which a group has acknowledged nothing, unless it starts there anyway.
     ///
     /// Kafka stores no start offset until then, so any of their records may be waiting for the group. Its copy starts
     /// before all of them: a later start would skip them, also once the old cluster has stored an earlier one.
-    private func unstoredStarts(
-        of group: String, _ starts: [CommittedOffset]
-    ) throws(ClientError) -> [PartitionName: FoundOffset] {
-        let places = starts.filter { $0.offset.rawValue < 0 }.map(\.place)
-        // An error is ignored here, because `updateSettings` reports settings that cannot be read.
-        guard !places.isEmpty,
-            let settings = try? source.configs(
-                of: .group(group), keys: [GroupSettings.shareOffsetReset]),
-            settings.first?.value != "earliest"
+    private func unstoredStarts(of group: String, _ starts: [CommittedOffset], _ batch: Batch)
+        -> [PartitionName: Range<Int64>]
+    {
+        // `updateSettings` reports settings that cannot be read.
+        guard let settings = batch.settings[group],
+            !settings.contains(where: {
+                $0.name == GroupSettings.shareOffsetReset && $0.value == "earliest"
+            })
         else { return [:] }
-        return try source.offsets(.beginning, of: places)
+        let places: Set<PartitionName> = Set(starts.filter { $0.offset.rawValue < 0 }.map(\.place))
+        return batch.ranges.filter { places.contains($0.key) }
     }
 
     /// Names the partitions without a stored start that have records, some of which may be from before the group.
-    private func unknownRecords(
-        of group: String, from firsts: [PartitionName: FoundOffset]
-    ) throws(ClientError) -> [String] {
-        let ends = try source.offsets(.end, of: Array(firsts.keys))
-        let places: [String] = firsts.filter { ends[$0.key]?.offset != $0.value.offset }.keys
-            .sorted().map(\.description)
+    private func unknownRecords(of group: String, in ranges: [PartitionName: Range<Int64>])
+        -> [String]
+    {
+        let places: [String] = ranges.filter { !$1.isEmpty }.keys.sorted().map(\.description)
         guard !places.isEmpty else { return [] }
         return [
             "share group \(group) has no start offset in \(places.joined(separator: ", ")), so its copy gets all "
@@ -112,7 +152,7 @@ struct MirroredQueues {
     private func leftovers(of group: String, beside begun: Set<PartitionName>) -> [String] {
         // The user needs no right on a group that reads no copied topic.
         for copy in (try? target.startOffsets(of: group, skippingErrors: true)) ?? []
-        where copy.offset.rawValue >= 0 && topics.contains(copy.topic)
+        where copy.offset.rawValue >= 0 && includes(copy.topic)
             && !begun.contains(copy.place)
         {
             return [
@@ -124,15 +164,21 @@ struct MirroredQueues {
     }
 
     private func readState(
-        of group: String, _ starts: [CommittedOffset], unstored: [PartitionName: FoundOffset],
-        noting gaps: inout MirrorGaps
+        of group: String, _ starts: [CommittedOffset], unstored: [PartitionName: Range<Int64>],
+        _ batch: Batch, noting gaps: inout MirrorGaps
     ) throws(ClientError) -> Stored {
-        var stored: Stored = Stored(group: group)
+        var stored: Stored = Stored(
+            group: group, topics: Set(batch.starts[group, default: []].map(\.topic)),
+            settings: batch.settings[group] ?? [])
         var mayRead = true
         for start in starts {
             var original = QueueState(start: start.offset.rawValue)
             do throws(ClientError) {
-                if mayRead { original = try source.state(of: group, at: start) }
+                if let state = batch.states[group]?[start.place] {
+                    original = state
+                } else if mayRead {
+                    original = try source.state(of: group, at: start)
+                }
             } catch {
                 guard case .refused(.clusterAuthorizationFailed, _, _) = error else { throw error }
                 mayRead = false
@@ -142,14 +188,14 @@ struct MirroredQueues {
                 )
             }
             if original.start < 0, let found = unstored[start.place] {
-                original.start = found.offset.rawValue
+                original.start = found.lowerBound
             }
             if original.start >= 0 { stored.states.append((start.place, original)) }
         }
         return stored
     }
 
-    /// Gives a group its states, and returns what it lacks afterwards.
+    /// Gives a group its settings and states, and returns what it lacks afterwards.
     ///
     /// A state is set back only if it is still the one in `copied`, which this command has put or found there.
     func follow(_ stored: Stored, copied: inout [PartitionName: QueueState]) throws(ClientError)
@@ -157,7 +203,8 @@ struct MirroredQueues {
     {
         let group: String = stored.group
         let right = "READ on group \(group) and on its topics, and CLUSTER_ACTION on the cluster"
-        return try MirrorSide.new.needing(right) { () throws(ClientError) in
+        let unset: [String] = updateSettings(of: group, to: stored.settings)
+        var gaps: MirrorGaps = try MirrorSide.new.needing(right) { () throws(ClientError) in
             let copies: [CommittedOffset] = try target.startOffsets(of: group)
             var gaps: MirrorGaps = MirrorGaps()
             for (place, original) in stored.states {
@@ -183,5 +230,7 @@ struct MirroredQueues {
             }
             return gaps
         }
+        gaps.losses += unset
+        return gaps
     }
 }

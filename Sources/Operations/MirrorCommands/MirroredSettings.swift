@@ -1,5 +1,4 @@
 import Administration
-import struct ClusterMetadata.SupportedFeature
 import Configuration
 import KafkaClient
 import KafkaMessages
@@ -14,15 +13,9 @@ struct MirroredSettings {
     /// The level of `strom.cluster.version` in the new cluster.
     private let level: Int16
 
-    /// Reads the topic's settings, and reports each override that will not be copied.
-    init(
-        of topic: String, in source: KafkaClient, for target: KafkaClient,
-        _ notify: (String) -> Void
-    ) throws(ClientError) {
-        level = try target.features().level(of: SupportedFeature.clusterVersion)
-        let all = try MirrorSide.old.needing("DESCRIBE_CONFIGS on topic \(topic)") {
-            () throws(ClientError) in try source.configs(of: .topic(topic))
-        }
+    /// Takes `all` settings of the topic, and reports each override that will not be copied.
+    init(_ all: [Config], of topic: String, level: Int16, _ notify: (String) -> Void) {
+        self.level = level
         isMerged = all.contains { $0.name == TopicSettings.mergeName && $0.value != "" }
         let known: Set<String> = Self.known.union(
             isMerged ? Self.merging + [TopicSettings.expiryName] : [])

@@ -3,6 +3,8 @@ import ClusterMetadata
 import Configuration
 import KafkaClient
 import KafkaMessages
+import KafkaProtocol
+import Mirroring
 import Syscalls
 
 /// Creates a copy of each topic of the source cluster, and keeps its partition count and settings up to date.
@@ -18,12 +20,16 @@ struct MirroredTopics {
     private(set) var refused: [String] = []
     /// A sentence for each topic whose copy has, or would have, outdated records or too few rows.
     private(set) var outdated: [String] = []
+    /// What the last update has found about each topic.
+    private(set) var findings: [String: MirrorCheckpoints.Finding] = [:]
+    /// The topics that the old cluster had then.
+    private(set) var originals: Set<String> = []
     private var differences: [String: [String]] = [:]
     private var tableGaps: [String: [String]] = [:]
     /// When the settings of a topic were compared last.
     private var compared: [String: Instant] = [:]
 
-    /// The interval between comparisons of a topic's settings, which take two requests for each topic.
+    /// The interval between comparisons of a topic's settings, which have some kilobytes in each cluster.
     private static let compareMs: Int64 = 60_000
 
     init(from source: KafkaClient, to target: KafkaClient) {
@@ -37,7 +43,10 @@ struct MirroredTopics {
     /// Says for each topic what an update would do with it, and changes nothing.
     func preview(_ options: MirrorOptions) throws(ClientError) -> [(topic: String, outcome: String)]
     {
-        let present = try target.topicsByName()
+        let standby: StandbyState = try StandbyState(target)
+        let present = standby.topics
+        let origin: MirrorCheckpoints.Source = .init(
+            id: try source.clusterID(), address: options.from)
         let originals = try source.topicsByName()
         var outcomes: [(topic: String, outcome: String)] = options.topics.filter {
             originals[$0] == nil
@@ -46,7 +55,8 @@ struct MirroredTopics {
         }
         for (name, topic) in originals.sorted(by: { $0.key < $1.key })
         where !topic.isInternal && options.includes(name) {
-            let obstacle: String? = try obstacle(to: topic, copy: present[name], options)
+            let obstacle: String? = try obstacle(
+                to: topic, copy: present[name], options, standby, origin)?.reason
             outcomes.append(
                 (
                     name,
@@ -62,42 +72,60 @@ struct MirroredTopics {
     ///
     /// `risks` names the gaps that a new copy would have, and is told whether no other copy exists.
     mutating func update(
-        _ options: MirrorOptions, _ notify: (String) -> Void,
-        risks: (_ topic: String, _ isFirst: Bool) -> [String]
+        _ options: MirrorOptions, _ standby: StandbyState, from origin: MirrorCheckpoints.Source,
+        _ notify: (String) -> Void, risks: (_ topic: String, _ isFirst: Bool) -> [String]
     ) throws(ClientError) -> [MirrorOverview.Topic] {
-        var present = try target.topicsByName()
-        let originals = try source.topicsByName()
-        leftOut = options.topics.filter { originals[$0] == nil && options.includes($0) }
-        for name in leftOut {
-            do throws(ClientError) {
-                try MirrorSide.old.checkMissing(name, in: source)
-                notify("the other cluster has no topic \(name)")
-            } catch {
-                notify("topic \(name) is not copied: \(error.message)")
-            }
+        // An update that fails halfway leaves the findings of the one before.
+        var next: MirroredTopics = self
+        defer {
+            (differences, tableGaps, compared) = (next.differences, next.tableGaps, next.compared)
         }
-        (refused, outdated) = ([], [])
-        let isFirst: Bool = !originals.contains { name, topic in
-            !topic.isInternal && options.includes(name) && present[name] != nil
+        let copies: [MirrorOverview.Topic] = try next.compare(
+            options, standby, origin, notify, risks)
+        self = next
+        return copies
+    }
+
+    /// The settings that one update reads.
+    private struct Settings {
+        /// All of those topics that are due, in both clusters.
+        let originals: ConfigBatch
+        let copies: ConfigBatch
+        /// The schema validation of all originals.
+        let validation: ConfigBatch
+        let due: Set<String>
+        let standby: StandbyState
+    }
+
+    private mutating func compare(
+        _ options: MirrorOptions, _ standby: StandbyState, _ origin: MirrorCheckpoints.Source,
+        _ notify: (String) -> Void, _ risks: (String, Bool) -> [String]
+    ) throws(ClientError) -> [MirrorOverview.Topic] {
+        var present = standby.topics
+        let listed: [String: MetadataResponse.Topics] = try source.topicsByName()
+        originals = Set(listed.keys)
+        (leftOut, refused, outdated, findings) = ([], [], [], [:])
+        try noteMissing(options, standby, origin, notify)
+        let chosen: [MetadataResponse.Topics] = listed.filter {
+            !$1.isInternal && options.includes($0)
         }
+        .sorted { $0.key < $1.key }.map(\.value)
+        let settings: Settings = try read(chosen, options, standby)
+        let isFirst: Bool = !chosen.contains { present[$0.name ?? ""] != nil }
         var copies: [MirrorOverview.Topic] = []
-        for (name, topic) in originals.sorted(by: { $0.key < $1.key })
-        where !topic.isInternal && options.includes(name) {
+        for topic in chosen {
+            let name: String = topic.name ?? ""
             var entry = MirrorOverview.Topic()
             entry.name = name
             entry.originalId = topic.topicId
             entry.partitionCount = Int32(topic.partitions.count)
             do throws(ClientError) {
                 try source.check(topic.errorCode, "the old cluster", nil)
-                if let obstacle = try obstacle(to: topic, copy: present[name], options) {
-                    notify(obstacle)
-                    leftOut.append(name)
+                if let obstacle = try obstacle(
+                    to: topic, copy: present[name], options, standby, origin)
+                {
+                    leaveOut(name, obstacle, notify)
                     continue
-                }
-                if present[name] == nil || isDue(name), !topic.isMergeInput {
-                    tableGaps[name] = try MirroredTable.gaps(
-                        of: topic, in: source, to: target, hasCopy: present[name] != nil,
-                        copiesSchemas: options.includes(SchemasTopic.name))
                 }
                 let own: [String] =
                     [Self.warning(aboutMovedKeysOf: topic)].compactMap { $0 }
@@ -105,31 +133,108 @@ struct MirroredTopics {
                 outdated += own
                 if let copy = present[name] {
                     entry.topicId = copy.topicId
-                } else if !options.acceptGaps, !own.isEmpty || !risks(name, isFirst).isEmpty {
+                } else if !options.acceptGaps, let gap = (own + risks(name, isFirst)).first {
                     refused.append(name)
-                    leftOut.append(name)
+                    leaveOut(name, (.stopped, nil, "topic \(name) is not copied, because \(gap)")) {
+                        _ in
+                    }
                     continue
                 } else {
-                    entry.topicId = try create(name, like: topic, notify)
+                    entry.topicId = try create(name, like: topic, settings, notify)
                     if topic.isMerged {
-                        present[topic.writtenName] = try target.topic(topic.writtenName)
+                        present[topic.writtenName] = try target.topic(
+                            topic.writtenName, fresh: true)
                     }
                 }
             } catch {
                 guard error.isAnswer else { throw error }
-                notify("topic \(name) is not copied: \(error.message)")
-                leftOut.append(name)
+                let reason: String = "topic \(name) is not copied: \(error.message)"
+                leaveOut(name, (.stopped, standby.copy(name, of: origin), reason), notify)
                 continue
             }
-            if try !follow(topic, with: present[name], notify) {
+            let copy: MirrorCheckpoints.Copy =
+                standby.copies[name] ?? .init(id: entry.topicId, lossCounts: [])
+            findings[name] = (.waiting, copy, "")
+            if try !follow(topic, with: present[name], settings, notify) {
                 entry.partitionCount = Int32(present[name]?.partitions.count ?? 0)
-                leftOut.append(name)
+                leaveOut(name, (.stopped, copy, differences[name]?.first ?? ""), notify)
             }
             copies.append(entry)
         }
         let names: Set<String> = Set(copies.map(\.name))
         differences = differences.filter { names.contains($0.key) }
         return copies
+    }
+
+    private mutating func leaveOut(
+        _ name: String, _ finding: MirrorCheckpoints.Finding, _ notify: (String) -> Void
+    ) {
+        leftOut.append(name)
+        findings[name] = finding
+        notify(finding.reason)
+    }
+
+    /// Notes the named topics that the old cluster does not list, and the copies of those that it has listed before.
+    private mutating func noteMissing(
+        _ options: MirrorOptions, _ standby: StandbyState, _ origin: MirrorCheckpoints.Source,
+        _ notify: (String) -> Void
+    ) throws(ClientError) {
+        let known: [String] = standby.copies.keys.filter {
+            standby.entry(of: $0)?.source.id == origin.id
+        }
+        let names: [String] = Set(known + options.topics).subtracting(originals)
+            .filter(options.includes).sorted()
+        let answers: [MetadataResponse.Topics] =
+            names.isEmpty ? [] : try source.metadata(of: names).topics
+        for name in names {
+            let copy: MirrorCheckpoints.Copy? = standby.copy(name, of: origin)
+            let code: ErrorCode = ErrorCode(
+                rawValue: answers.first { $0.name == name }?.errorCode ?? 0)
+            guard code == .unknownTopicOrPartition || code == .invalidTopicException else {
+                let hidden: String = "the old cluster: the user needs DESCRIBE on topic \(name)"
+                let cause: String =
+                    code == .topicAuthorizationFailed ? hidden : "the old cluster does not list it"
+                leaveOut(name, (.stopped, copy, "topic \(name) is not copied: \(cause)"), notify)
+                continue
+            }
+            if let copy {
+                findings[name] = (.gone, copy, "the original of topic \(name) is gone")
+                notify("the original of topic \(name) is gone, and its copy stays")
+            }
+            if options.topics.contains(name) {
+                leftOut.append(name)
+                notify("the other cluster has no topic \(name)")
+            }
+        }
+    }
+
+    /// Reads the settings of all topics at once, and finds the gaps of the tables among those that are due.
+    private mutating func read(
+        _ topics: [MetadataResponse.Topics], _ options: MirrorOptions, _ standby: StandbyState
+    ) throws(ClientError) -> Settings {
+        // Topics that are open get no settings.
+        let own: [MetadataResponse.Topics] = topics.filter {
+            !$0.isMergeInput
+                && (standby.topics[$0.name ?? ""] == nil || standby.copies[$0.name ?? ""] != nil)
+        }
+        let due: [MetadataResponse.Topics] = own.filter {
+            standby.topics[$0.name ?? ""] == nil || isDue($0.name ?? "")
+        }
+        let names: [String] = due.compactMap(\.name)
+        let settings: Settings = Settings(
+            originals: try ConfigBatch(nil, of: names, in: source, .old),
+            copies: try ConfigBatch(
+                nil, of: names.filter { standby.topics[$0] != nil }, in: target, .new),
+            validation: try ConfigBatch(
+                MirroredValidation.keys, of: own.compactMap(\.name), in: source, .old),
+            due: Set(names), standby: standby)
+        tableGaps.merge(
+            try MirroredTable.gaps(
+                of: due, originals: settings.originals, copies: settings.copies, in: source,
+                copiesSchemas: options.includes(SchemasTopic.name)
+                    || (try? standby.mark(of: SchemasTopic.name)) != nil)
+        ) { $1 }
+        return settings
     }
 
     /// Nil unless the original serves moved keys, which it removes without a tombstone, so that the copy keeps them.
@@ -151,30 +256,47 @@ struct MirroredTopics {
 
     /// Says why a topic must not be copied; nil if it may be.
     private func obstacle(
-        to topic: MetadataResponse.Topics, copy: MetadataResponse.Topics?, _ options: MirrorOptions
-    ) throws(ClientError) -> String? {
+        to topic: MetadataResponse.Topics, copy: MetadataResponse.Topics?, _ options: MirrorOptions,
+        _ standby: StandbyState, _ origin: MirrorCheckpoints.Source
+    ) throws(ClientError) -> MirrorCheckpoints.Finding? {
         let name: String = topic.name ?? ""
         // A table comes before its input, and its copy brings that of the input.
         let table: String =
             topic.isMergeInput ? String(name.dropLast(MergeInput.suffix.count)) : name
         guard options.includes(table), options.includes(topic.writtenName), !leftOut.contains(table)
-        else { return "the merged table \(table) and its input are copied only together" }
-        guard let copy else { return nil }
-        guard let mark = try MirrorMark(of: name, in: target), mark.isClosed else {
-            return "topic \(name) exists, and is no copy; --exclude \(name) leaves it out"
+        else {
+            let reason: String = "the merged table \(table) and its input are copied only together"
+            return (findings[table]?.state ?? .stopped, standby.copy(name, of: origin), reason)
         }
-        let change: String? =
-            mark.isOf(topic.topicId)
-            ? Self.rescaling(of: topic, after: copy)
-            : "topic \(name) was created again in the other cluster"
-        return change.map { $0 + "; delete the copy to have it copied anew" }
+        guard let copy else { return nil }
+        guard let mark = try standby.mark(of: name), mark.isClosed else {
+            return (
+                .stopped, nil,
+                "topic \(name) exists, and is no copy; --exclude \(name) leaves it out"
+            )
+        }
+        let anew: String = "; delete the copy to have it copied anew"
+        guard !mark.isOf(topic.topicId) else {
+            return Self.rescaling(of: topic, after: copy).map {
+                (.stopped, standby.copies[name], $0 + anew)
+            }
+        }
+        if let other = standby.entry(of: name)?.source, standby.copy(name, of: origin) == nil {
+            let reason: String =
+                "topic \(name) is the copy of one in \(other.address); --exclude \(name) leaves it out"
+            return (.stopped, nil, reason)
+        }
+        return (
+            .replaced, standby.copies[name],
+            "topic \(name) was created again in the other cluster" + anew
+        )
     }
 
     /// Gives a copy the partitions and settings of its original, and returns false if it lacks partitions.
     ///
     /// The partitions that it has are copied even if a cluster refuses these requests.
     private mutating func follow(
-        _ topic: MetadataResponse.Topics, with copy: MetadataResponse.Topics?,
+        _ topic: MetadataResponse.Topics, with copy: MetadataResponse.Topics?, _ settings: Settings,
         _ notify: (String) -> Void
     ) throws(ClientError) -> Bool {
         let name: String = topic.name ?? ""
@@ -186,7 +308,15 @@ struct MirroredTopics {
                 }
                 isWhole = true
             }
-            if !topic.isMergeInput { try followSettings(of: name, notify) }
+            if settings.due.contains(name) { try followSettings(of: name, settings, notify) }
+            if let original = settings.validation.found[name] {
+                try MirrorSide.new.needing("ALTER_CONFIGS on topic \(name)") {
+                    () throws(ClientError) in
+                    let changes: MirroredValidation.Changes = MirroredValidation.changes(
+                        from: try settings.standby.configs.of(name), to: original)
+                    if !changes.isEmpty { try target.change(.topic(name), changes) }
+                }
+            }
         } catch {
             guard error.isAnswer else { throw error }
             differences[name] = ["topic \(name) does not follow its original: \(error.message)"]
@@ -196,10 +326,13 @@ struct MirroredTopics {
     }
 
     private mutating func create(
-        _ name: String, like original: MetadataResponse.Topics, _ notify: (String) -> Void
+        _ name: String, like original: MetadataResponse.Topics, _ settings: Settings,
+        _ notify: (String) -> Void
     ) throws(ClientError) -> Uuid {
         try MirrorSide.new.checkMissing(name, in: target)
-        let configs = try MirroredSettings(of: name, in: source, for: target, notify).initial
+        let configs = MirroredSettings(
+            try settings.originals.of(name), of: name, level: settings.standby.level, notify
+        ).initial
         compared[name] = nil
         return try MirrorSide.new.needing("CREATE on topic \(name)") { () throws(ClientError) in
             try target.createTopic(
@@ -213,17 +346,19 @@ struct MirroredTopics {
         compared[name].map { Instant.now().milliseconds(since: $0) >= Self.compareMs } ?? true
     }
 
-    private mutating func followSettings(of name: String, _ notify: (String) -> Void)
+    private mutating func followSettings(
+        of name: String, _ read: Settings, _ notify: (String) -> Void
+    )
         throws(ClientError)
     {
         let now = Instant.now()
-        guard isDue(name) else { return }
-        let settings = try MirroredSettings(of: name, in: source, for: target, notify)
+        let settings = MirroredSettings(
+            try read.originals.of(name), of: name, level: read.standby.level, notify)
         // ALTER_CONFIGS implies DESCRIBE_CONFIGS, so only that right is named.
         differences[name] = try MirrorSide.new.needing("ALTER_CONFIGS on topic \(name)") {
             () throws(ClientError) in
             try target.changeWhereValid(
-                .topic(name), settings.changes(from: try target.configs(of: .topic(name))))
+                .topic(name), settings.changes(from: try read.copies.of(name)))
         }
         if settings.minInSyncReplicas > 1,
             try target.topic(name).partitions.contains(where: {

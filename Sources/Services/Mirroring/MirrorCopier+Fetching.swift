@@ -213,7 +213,6 @@ extension MirrorCopier {
         if copy.status.endOffset == .zero || copy.replica.status.endOffset >= part.end {
             original.clearance = GapClearance(since: origin.time, leader: origin.leader)
         }
-        original.goal = original.goal ?? (part.end, origin.time)
         original.start = max(original.start, part.start)
         original.end = part.end
         original.failure = nil

@@ -53,8 +53,6 @@ final class MirrorCopier {
         var clearance: GapClearance?
         var halt: Halt?
         var schemas: SchemaWait = SchemaWait()
-        /// An end of the source that the copy has yet to commit, and when the source had it.
-        var goal: (end: Offset, time: Instant)?
     }
 
     /// A partition that is fetched in this round.
@@ -129,10 +127,6 @@ final class MirrorCopier {
                 to: original.delayedStart.follow(
                     original.start, afterMs: assignment.deletionDelayMs, at: now))
             job.note(key, copied: status.highWatermark, of: original.end, failure: original.failure)
-            if let goal = original.goal, status.highWatermark >= goal.end {
-                job.note(key, hasAllUntil: goal.time)
-                original.goal = nil
-            }
             // A new leader may have less than was appended before.
             original.awaited = min(original.awaited, status.endOffset)
             let awaitsSchemas: Bool =

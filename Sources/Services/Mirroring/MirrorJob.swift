@@ -19,8 +19,6 @@ final class MirrorJob: Sendable {
         /// Nil once the job has ended.
         var expiry: Instant?
         var entries: [PartitionKey: Report.Partitions] = [:]
-        /// The copies have all that their originals had at these times.
-        var completeAt: [PartitionKey: Instant] = [:]
         /// What was copied since the last report.
         var byteCount: Int64 = 0
 
@@ -68,15 +66,7 @@ final class MirrorJob: Sendable {
 
     /// Reports a partition no more: another broker leads it.
     func forget(_ key: PartitionKey) {
-        state.withLock { state in
-            state.entries[key] = nil
-            state.completeAt[key] = nil
-        }
-    }
-
-    /// Notes that a partition has committed all that its original had at a time.
-    func note(_ key: PartitionKey, hasAllUntil time: Instant) {
-        state.withLock { $0.completeAt[key] = time }
+        state.withLock { $0.entries[key] = nil }
     }
 
     /// What is known of the partitions that are assigned; nothing once the job has ended.
@@ -86,7 +76,6 @@ final class MirrorJob: Sendable {
             var feeds: [PartitionKey: CopyLags.Feed] = [:]
             for (key, entry) in state.entries {
                 feeds[key] = CopyLags.Feed(
-                    completeAt: state.completeAt[key],
                     offsets: entry.sourceEndOffset < 0
                         ? nil : max(0, entry.sourceEndOffset - entry.copiedOffset),
                     failure: entry.errorMessage)

@@ -28,7 +28,7 @@ package final class MirrorService: Service {
 
     /// The service of every broker.
     package static var factory: ServiceFactory {
-        ServiceFactory(metrics: CopyLags.metrics) { MirrorService($0) }
+        ServiceFactory(metrics: [CopyLags.lagSeconds, CopyLags.lagOffsets]) { MirrorService($0) }
     }
 
     private init(_ context: ServiceContext) {
@@ -89,22 +89,13 @@ package final class MirrorService: Service {
     /// Brings the lags up to date, and returns them; nil on a broker that has had no copy.
     private func measureLags(on broker: BrokerCore, at now: Instant) -> CopyLags? {
         guard lags.withLock({ $0 != nil }) else { return nil }
-        var copies: [PartitionKey: String] = [:]
-        for topic in broker.image.topics.all {
-            for (index, partition) in topic.partitions.enumerated()
-            where partition.leader == broker.nodeID
-                && broker.replica(of: topic.id, Int32(index))?.configuration.definition.isMirror
-                    == true
-            {
-                copies[PartitionKey(topic: topic.id, partition: Int32(index))] = topic.name
-            }
-        }
         var feeds: [PartitionKey: CopyLags.Feed] = [:]
         for job in jobs.withLock({ Array($0.values) }) {
             feeds.merge(job.feeds(at: now)) { $0.failure == nil ? $0 : $1 }
         }
-        return lags.withLock { [copies, feeds] lags in
-            lags?.update(copies, feeds: feeds, at: now)
+        let image: MetadataImage = broker.image
+        return lags.withLock { [feeds] lags in
+            lags?.update(image, on: broker.nodeID, feeds: feeds, at: now)
             return lags
         }
     }
@@ -134,21 +125,19 @@ package final class MirrorService: Service {
     package func tasks(of broker: BrokerCore) -> [PeriodicTask] {
         [
             PeriodicTask(everyMs: 2000) { [self] round in
-                guard let found = measureLags(on: broker, at: round.now)?.alerts(at: round.now)
-                else { return }
-                alerts.set(found, of: .staleCopy, log: log)
+                guard let lags = measureLags(on: broker, at: round.now) else { return }
+                let found: [NodeAlert] = lags.alerts(at: round.now, broker.wallTime)
+                for kind in [NodeAlert.Kind.staleCopy, .differingCopy] {
+                    alerts.set(found.filter { $0.kind == kind }, of: kind, log: log)
+                }
                 alerts.set(gaps(at: round.now), of: .unsafeCopy, log: log)
             }
         ]
     }
 
     package func writeMetrics(of broker: BrokerCore, to page: inout MetricsPage) {
-        let now: Instant = broker.clock()
-        let figures = measureLags(on: broker, at: now)?.figures(at: now) ?? []
-        for (index, metric) in CopyLags.metrics.enumerated() {
-            page.begin(metric)
-            for (topic, values) in figures { page.sample(topic, value: values[index]) }
-        }
+        (measureLags(on: broker, at: broker.clock()) ?? CopyLags()).write(
+            to: &page, at: broker.wallTime)
     }
 
     /// Ends all jobs; their copiers end after their present fetch.

@@ -47,7 +47,7 @@ import Testing
                 == "3 partitions, 3 MiB copied, 1 MiB/s, 600 records behind, about 1m 00s left")
         #expect(
             progress.json.text
-                == #"{"partitions":3,"copiedBytes":3145728,"bytesPerSecond":1048576,"recordsBehind":600,"secondsLeft":60,"partitionsWaiting":0,"topicsLeftOut":0}"#
+                == #"{"partitions":3,"copiedBytes":3145728,"bytesPerSecond":1048576,"recordsBehind":600,"secondsLeft":60,"partitionsWaiting":0,"topicsLeftOut":0,"checkpointAgeMs":null}"#
         )
     }
 

@@ -13,23 +13,56 @@ import Testing
         Instant(nanoseconds: 0).advanced(byMilliseconds: seconds * 1000)
     }
 
-    @Test func `the lag grows after the last feed, and an alert follows`() {
-        var lags = CopyLags()
-        lags.update([key: "t"], feeds: [key: .init(completeAt: at(8), offsets: 3)], at: at(10))
-        lags.update([key: "t"], feeds: [:], at: at(69))
-        #expect(lags.figures(at: at(69)).map(\.values) == [[61, 3]])
-        #expect(lags.alerts(at: at(69)).isEmpty)
-        #expect(
-            lags.alerts(at: at(70)).map(\.problem) == ["topic t is a copy that no mirror feeds"])
-        lags.update([:], feeds: [:], at: at(71))
-        #expect(lags.alerts(at: at(71)).isEmpty)
+    private func update(
+        _ lags: inout CopyLags, _ stored: StoredEntries, feed: CopyLags.Feed?, second: Int64
+    ) -> (seconds: [Substring], problems: [String]) {
+        let copy = CopyLags.Copy(
+            name: "t", led: [key], entry: stored.checkpoints.topic("t", StoredEntries.copy))
+        lags.update(
+            [copy], stored.checkpoints, feeds: feed.map { [key: $0] } ?? [:], at: at(second))
+        let time = Timestamp(rawValue: second * 1000)
+        var page = MetricsPage()
+        lags.write(to: &page, at: time)
+        let lines = String(decoding: page.bytes, as: UTF8.self).split(separator: "\n")
+        return (
+            lines.filter { $0.hasPrefix("strom_mirror_lag_seconds") }
+                .compactMap { $0.split(separator: " ").last },
+            lags.alerts(at: at(second), time).map(\.problem)
+        )
     }
 
-    @Test func `a lasting failure is named`() {
+    @Test(arguments: [
+        (nil, "is a copy that no mirror feeds"), (CopyLags.Feed(), "lags behind its original"),
+        (CopyLags.Feed(failure: "no way"), "cannot be copied: no way"),
+    ])
+    func `a new leader knows the age of the checkpoint, and names the cause`(
+        feed: CopyLags.Feed?, problem: String
+    ) {
+        var stored = StoredEntries()
+        stored.store(StoredEntries.findings("r", ["t": .waiting]), at: 8)
         var lags = CopyLags()
-        for second: Int64 in [0, 60] {
-            lags.update([key: "t"], feeds: [key: .init(failure: "it is gone")], at: at(second))
+        #expect(update(&lags, stored, feed: feed, second: 67) == (["59"], []))
+        #expect(
+            update(&lags, stored, feed: feed, second: 68)
+                == (["60"], ["topic t \(problem); its checkpoint is 1970-01-01T00:00:08.000Z"]))
+    }
+
+    @Test func `a first copy has no finite lag, and an alert only if nothing feeds it`() {
+        var lags = CopyLags()
+        for second: Int64 in [0, 100] {
+            #expect(update(&lags, StoredEntries(), feed: .init(), second: second) == (["+Inf"], []))
         }
-        #expect(lags.alerts(at: at(60)).map(\.problem) == ["topic t cannot be copied: it is gone"])
+        #expect(
+            update(&lags, StoredEntries(), feed: nil, second: 160).problems
+                == ["topic t is a copy that no mirror feeds; it has no checkpoint"])
+    }
+
+    @Test func `a copy whose original is gone has no lag`() {
+        var stored = StoredEntries()
+        stored.store(StoredEntries.findings("r", ["t": .gone]))
+        var lags = CopyLags()
+        #expect(
+            update(&lags, stored, feed: nil, second: 600)
+                == ([], ["t is gone, so a failover leaves its copy closed"]))
     }
 }
