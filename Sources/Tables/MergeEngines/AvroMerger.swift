@@ -181,7 +181,7 @@ final class AvroMerger {
             let branch: Int? = plan.schema.types[type].parts.firstIndex(of: index)
             try new.set(cell) { out throws(DataError) in
                 if let branch { out.appendVarint(Int64(branch)) }
-                try write(result, as: index, to: &out)
+                try write(result, as: index, or: function == .product ? .productOverflow : .overflow, to: &out)
             }
         }
     }
@@ -207,22 +207,22 @@ final class AvroMerger {
         }
     }
 
-    private func write(_ result: Quantity, as index: Int, to out: inout ByteBuffer)
+    private func write(_ result: Quantity, as index: Int, or overflow: MergeFlaw, to out: inout ByteBuffer)
         throws(DataError)
     {
         switch (result, plan.schema.types[index].kind, plan.schema.types[index].logical) {
         case (.exact(let number), let kind, .decimal(let precision, let scale)?):
             guard let digits = number.unscaled(scale: Int(scale)), number.digitCount <= precision
-            else { throw DataError(.overflow) }
+            else { throw DataError(overflow) }
             out.append(decimal: digits, size: kind == .fixed ? plan.schema.types[index].size : nil)
         case (.exact(let number), let kind, _) where kind == .int || kind == .long:
             guard let whole = number.integer, kind == .long || Int32(exactly: whole) != nil
-            else { throw DataError(.overflow) }
+            else { throw DataError(overflow) }
             out.appendVarint(whole)
         case (.floating(let number), .float, _) where Float(number).isFinite:
             out.append(Float(number).bitPattern.byteSwapped)
         case (.floating(let number), .double, _): out.append(number.bitPattern.byteSwapped)
-        default: throw DataError(.overflow)
+        default: throw DataError(overflow)
         }
     }
 }

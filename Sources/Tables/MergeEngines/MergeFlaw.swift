@@ -30,7 +30,8 @@ enum MergeFlaw: String {
     case noBoolean = "bool_and and bool_or need true or false"
     case noOrder = "min and max need a number, a time or a text"
     case mixedTypes = "a text cannot be compared with a number or a time"
-    case overflow = "the sum or the product does not fit the field"
+    case overflow = "the sum does not fit the field"
+    case productOverflow = "the product does not fit the field"
     case tooLarge = "the merged row would be larger than max.message.bytes"
 }
 

@@ -118,11 +118,11 @@ enum Quantity {
             guard let left = left.unscaled(scale: 0), let right = right.unscaled(scale: 0),
                 case (let product, false) = left.multipliedReportingOverflow(by: right),
                 product.magnitude < .ten(toThe: 38)
-            else { throw DataError(.overflow) }
+            else { throw DataError(.productOverflow) }
             return .exact(DecimalNumber(product))
         }
         guard let left = double, let right = other.double else { throw DataError(.noFactor) }
-        guard (left * right).isFinite else { throw DataError(.overflow) }
+        guard (left * right).isFinite else { throw DataError(.productOverflow) }
         return .floating(left * right)
     }
 }

@@ -162,7 +162,7 @@ def test_producers_that_know_different_versions_of_a_schema_lose_no_column(api):
     send(api, "versions", ("k", topic.value({"id": 1, "total": Decimal("1.25")})), ("k", later({"id": 1, "total": Decimal("-3.50"), "city": "Oslo"})),
          ("k", topic.value({"id": 1, "total": Decimal("0.05")})), ("k", topic.value({"id": 1, "total": Decimal("-9999.99")})))
     assert rows(api, "versions", "total", "city")[0] == [(Decimal("-2.20"), "Oslo")]
-    until(lambda: "the sum or the product does not fit" in status(api), "the alert")
+    until(lambda: "the sum does not fit" in status(api), "the alert")
 
 
 def test_a_row_of_json_takes_a_schema_that_it_fits(api):

@@ -85,7 +85,7 @@ def test_skipped_changes_are_shown_through_a_crash_until_they_are_acknowledged()
         assert send(api, "sums", *[("k", {"n": 1e308})] * 3, ("k", {"n": -1e308}))[-1] == {"n": 0}
         api.broker.end()
         api.broker.start()
-        until(lambda: "offset 1 of sums-0 was skipped: field n: the sum or the product does not fit" in status(api), "the alert")
+        until(lambda: "offset 1 of sums-0 was skipped: field n: the sum does not fit" in status(api), "the alert")
         until(lambda: run(api.broker, "cluster", "status", "--check").returncode == 0, "a check that passes")
         assert "could not be merged" in strom(api.broker, "topic", "describe", "sums")
         assert "acknowledged" in strom(api.broker, "topic", "resume", "sums")
