@@ -1,3 +1,4 @@
+import KafkaProtocol
 import SchemaCore
 import SimulationCore
 import Testing
@@ -152,6 +153,56 @@ import Testing
         #expect(key.json == #"{"v":1}"#)
         #expect(try key.apply(nil, ["strom.erase": ""]))
         #expect(key.json == nil)
+    }
+
+    @Test(arguments: ["last", "first", "versioned:v", "partial", "aggregate:sum(v)"])
+    func `the tombstone of an expired row deletes only the row that it names`(engine: String) throws
+    {
+        let rule = try MergedKey(engine)
+        var row = MergedRow(value: Array(#"{"v":1}"#.utf8))
+        row.offset = Offset(rawValue: 7)
+        func headers(after offset: Int, _ old: MergedRow) throws -> [String]? {
+            let given = ["strom.expired": "true", "strom.if.offset": "\(offset)"]
+            let outcome = try rule.with(nil, given) { try rule.rule.apply($0, to: old) }
+            guard case .merged(let new, let headers) = outcome, new.value == nil else { return nil }
+            return headers?.map(\.name)
+        }
+        #expect(try headers(after: 7, row) == ["strom.expired"])
+        #expect(try headers(after: 6, row) == nil)
+        #expect(try headers(after: -1, MergedRow()) == nil)
+    }
+
+    @Test(arguments: [
+        ("bool_and", ["true", "null", "true"], "true"), ("bool_and", ["true", "false", "true"], "false"),
+        ("bool_or", ["false", "false"], "false"), ("bool_or", ["false", "true", "false"], "true"),
+        ("product", ["-3", "null", "9007199254740993"], "-27021597764222979"),
+        ("product", ["3", "0.5", "1e1"], "15.0"),
+    ])
+    func `a function combines all values that are not null`(
+        function: String, values: [String], result: String
+    ) throws {
+        let key = try MergedKey("aggregate:\(function)(v)")
+        _ = try key.apply(all: values.map { #"{"v":\#($0)}"# })
+        #expect(key.json == #"{"v":\#(result)}"#)
+    }
+
+    @Test(arguments: [
+        ("bool_and", "1", "noBoolean"), ("bool_or", #""true""#, "noBoolean"),
+        ("product", "true", "noFactor"), ("product", #""2""#, "noFactor"),
+        ("sum", "true", "noNumber"), ("max", "true", "noOrder"),
+    ])
+    func `a function refuses a value of another type`(function: String, value: String, flaw: String)
+        throws
+    {
+        let key = try MergedKey("aggregate:\(function)(v)")
+        #expect(try key.flaw(of: Array(#"{"v":\#(value)}"#.utf8)).map { "\($0)" } == flaw)
+    }
+
+    @Test(arguments: ["10000000000000000000", "1e200"])
+    func `a product that does not fit is not rounded`(factor: String) throws {
+        let key = try MergedKey("aggregate:product(v)")
+        try key.apply(#"{"v":\#(factor)}"#)
+        #expect(try key.flaw(of: Array(#"{"v":\#(factor)}"#.utf8)) == .productOverflow)
     }
 
     @Test func `a row may not grow beyond the largest message`() throws {

@@ -57,6 +57,8 @@ FEATURES = [
     feature("declarations", "declarations:measure", "strom apply, beside batched calls of librdkafka", dict(topics=3000, acls=10_000), 3),
     feature("derived-cost", "derived:cost", "CPU for a merged change, beside an indexed record", dict(records=500_000, keys=100_000), 3,
             brokers=1, settings=SERVED),
+    feature("derived-expiry", "derived:expiry", "ten million rows of a merged table that are not due, and then expire",
+            dict(keys=10_000_000, seconds=5), brokers=1, settings=SERVED),
     feature("derived-latency", "derived:latency", "the time until a merged row can be looked up",
             dict(partitions=100, rate=10_000, keys=100_000, seconds=15), 3, brokers=1, settings=SERVED),
     feature("derived-pause", "derived:pause", "a rescaling to three times the partitions", dict(partitions=8, keys=1_000_000), 3,

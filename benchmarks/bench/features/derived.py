@@ -1,4 +1,4 @@
-"""What merging a change costs, how soon its row can be looked up, and how long a rescaling pauses writes."""
+"""What merging a change costs, how soon its row can be looked up, what expiry costs, and how long a rescaling pauses writes."""
 # The libraries of the benchmarks and tests are not typed.
 # mypy: disable-error-code="import-not-found,no-untyped-call"
 import contextlib
@@ -7,6 +7,7 @@ import os
 import subprocess
 import threading
 import time
+import urllib.request
 from typing import Any, Iterator
 
 from confluent_kafka import Producer
@@ -65,6 +66,46 @@ def aggregated(run: Any, given: Any) -> Figures:
     served = cpu_of(run.broker, "t", lines)
     own = sum(os.times()[2:4]) - sum(before[2:4])
     yield feature_goals.MERGED_CHANGE, (served + own) / given.records * 1e6
+
+
+def idle_cpu(broker: Any, seconds: float) -> float:
+    """The broker's milliseconds of CPU in a second."""
+    before = max(proc.cpu_seconds(broker.pid))
+    time.sleep(seconds)
+    return float(max(proc.cpu_seconds(broker.pid)) - before) / seconds * 1000
+
+
+def expiry(run: Any, given: Any) -> Figures:
+    """No row counts as older than the table's expiry, so the rows come some time after the table, or it would not even look at them."""
+    api, step = Api(run.broker), min(given.keys, 500_000)
+
+    def load(topic: str, count: int) -> float:
+        return sum(cpu_of(run.broker, topic, changes(first, step, given.keys)) for first in range(0, count, step)) / count * 1e6
+
+    def expired() -> int:
+        with urllib.request.urlopen(f"http://{run.broker.admin}/metrics") as answer:
+            return int(answer.read().decode().partition("\nstrom_merge_expired_rows_total ")[2].split()[0])
+
+    def configure(milliseconds: int) -> None:
+        api.patch("/topics/t/configs", {"configs": {"strom.merge.expiry.ms": str(milliseconds)}})
+
+    api.post("/topics", {"topic": "kept", "partitions": 4, "configs": {"strom.merge": "last"}}, 201)
+    yield "without expiry: µs of CPU for a change", load("kept", step)
+    yield "without expiry: ms of CPU in an idle second", idle_cpu(run.broker, given.seconds)
+    api.delete("/topics/kept")
+    api.post("/topics", {"topic": "t", "partitions": 4, "configs": {"strom.merge": "last", "strom.merge.expiry.ms": "86400000"}}, 201)
+    created = time.monotonic()
+    time.sleep(3 * given.seconds)
+    yield "µs of CPU for a change", load("t", given.keys)
+    # The expiry has now lasted longer than its period, and no row is that old yet.
+    configure(int((time.monotonic() - created) * 1000))
+    yield "rows that are not due: ms of CPU in an idle second", idle_cpu(run.broker, given.seconds)
+    assert expired() == 0
+    started, before = time.monotonic(), max(proc.cpu_seconds(run.broker.pid))
+    configure(1000)
+    until(lambda: expired() == given.keys, "the expiry", 3600, pause=0.2)
+    yield "rows that expire in a second", given.keys / (time.monotonic() - started)
+    yield "µs of CPU for a row that expires", (max(proc.cpu_seconds(run.broker.pid)) - before) / given.keys * 1e6
 
 
 @contextlib.contextmanager

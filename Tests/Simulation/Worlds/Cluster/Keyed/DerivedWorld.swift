@@ -17,7 +17,7 @@ internal import Syscalls
 ///
 /// The table has an index, old rows, an upsert table and its histories. In the end its log is compared with a model (MG1,
 /// RS1, RS2, RS4), and lookups and the lake with its log. Every fifth seed is diskless, and half of all seeds
-/// partition the upsert table.
+/// partition the upsert table. In a quarter, rows expire unless the table ignores deletes (MG3).
 package final class DerivedWorld: SeededWorld {
     private typealias Rows = [String: (offset: Offset, value: String)]
 
@@ -25,6 +25,7 @@ package final class DerivedWorld: SeededWorld {
     /// Nil if the table is rescaled instead.
     private let model: MergeModel?
     private let isPartitioned: Bool
+    private let expires: Bool
     private var writers: [SimulatedKeyWriter] = []
     private var keys: HashedKeys
     /// The number of partitions that the operator has last asked for, and not cancelled.
@@ -47,6 +48,7 @@ package final class DerivedWorld: SeededWorld {
             : MergeModel(
                 engine: world.random.pick(MergeModel.engines),
                 ignoresDeletes: world.random.happens(0.3))
+        expires = seed % 4 == 2 && model?.ignoresDeletes == false
         keys = HashedKeys(partitionCount: 2) { [unowned world] in
             world.newestImage?.topics[Self.name]?.partitions.count
         }
@@ -81,6 +83,7 @@ package final class DerivedWorld: SeededWorld {
             ]
             // The model reads all changes, and cannot know when compaction has purged a deleted version.
             own += [("retention.ms", "-1"), ("strom.merge.remember.deletes", "false")]
+            if expires { own.append((TopicSettings.expiryName, "1000")) }
         }
         let tier = world.tierConfigs.filter { !["segment.ms", "retention.ms"].contains($0.name) }
         let new = NewTopic(
@@ -195,8 +198,11 @@ package final class DerivedWorld: SeededWorld {
             round += 1
             return false
         }
+        let expiresAll: Bool = expires && world.random.happens(0.5)
+        if expires, !expiresAll { try endExpiry() }
         try world.pass(300)
         for writer in writers { writer.stop() }
+        if expiresAll { try waitForExpiry() }
         let (table, logs) = try restingLogs(of: Self.name)
         let rows: [Rows] = zip(Int32(0)..., logs).map { partition, log in
             log.byKey.filter { table.keyFilter(of: partition)?.has(Array($0.key.utf8)) != false }
@@ -214,6 +220,30 @@ package final class DerivedWorld: SeededWorld {
             wasPartitioned: isPartitioned
         ) { KeyPartitioner.murmur2.partition(of: $0, count: rows.count) }
         try world.diskless?.settle(world)
+    }
+
+    /// Keeps the rows that are left, so that the model has some to compare.
+    private func endExpiry() throws {
+        let change: ResourceChange<ConfigChange> = .init(
+            .topic(Self.name), [ConfigChange(TopicSettings.expiryName, .delete, nil)])
+        try world.wait("the expiry does not end") {
+            try world.atController { controller, now in
+                _ = try? controller.incrementalAlterConfigs([change], now: now)
+            }
+            return world.isSettled && topic?.definition.expiresRows == false
+        }
+    }
+
+    private func waitForExpiry() throws {
+        try world.wait("some rows never expire", breaking: "MG3") {
+            let ends = { self.leaders(of: $0).map(\.status.endOffset) }
+            let logs: [NewestRecords] = leaders(of: Self.name).compactMap {
+                try? NewestRecords(of: $0)
+            }
+            return writers.allSatisfy(\.isDone) && logs.count == 2
+                && ends(Self.name) == ends(Self.name + MergeInput.suffix)
+                && logs.allSatisfy { $0.byKey.values.allSatisfy { $0.value == nil } }
+        }
     }
 
     private func leaders(of name: String) -> [Replica] {
@@ -247,6 +277,7 @@ package final class DerivedWorld: SeededWorld {
         let (_, inputs) = try restingLogs(of: Self.name + MergeInput.suffix)
         for (own, input) in zip(rows, inputs) {
             let wanted = model.rows(after: input)
+            counts["expiries", default: 0] += input.all.count { $0.record.expiredOffset != nil }
             for key in Set(own.keys).union(wanted.keys).sorted() {
                 try hold(
                     "MG1",

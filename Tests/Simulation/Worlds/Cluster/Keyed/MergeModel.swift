@@ -20,7 +20,8 @@ struct MergeModel {
         var rows: [String: (offset: Offset, fields: [String: Int64])] = [:]
         for (key, change) in input.all {
             guard let new = change.value.map(Self.fields) else {
-                if !ignoresDeletes { rows[key] = nil }
+                let isLate: Bool = change.expiredOffset.map { $0 != rows[key]?.offset } ?? false
+                if !ignoresDeletes, !isLate { rows[key] = nil }
                 continue
             }
             if let row = merged(new, into: rows[key]?.fields) { rows[key] = (change.offset, row) }
@@ -42,5 +43,13 @@ struct MergeModel {
             row["a"] = [old["a"], new["a"]].compactMap { $0 }.min()
             return row
         }
+    }
+}
+
+extension NewestRecords.Newest {
+    /// The offset of the row for which a broker has written this tombstone; nil for any other record.
+    var expiredOffset: Offset? {
+        guard value == nil, headers.count == 2, let text = headers[1] else { return nil }
+        return Int64(String(decoding: text, as: UTF8.self)).map(Offset.init(rawValue:))
     }
 }
