@@ -8,7 +8,11 @@ package import Parquet
 /// Parquet has levels for each leaf, where Arrow has a bitmap for each field and offsets for each list. A field has a
 /// *slot* for each entry of the list around it, or else for each row. One pass over the levels of its first leaf finds them.
 package struct ArrowWriter: ~Copyable {
+    /// Makes a text of the two binary parts of the field with an id.
+    package typealias PairText = (_ id: Int, [UInt8], [UInt8]) throws -> [UInt8]
+
     package let columns: [LeveledField]
+    private let texts: Set<Int>
     /// The message that describes the columns.
     private let schema: [UInt8]
     private var takesAllRows: Bool = false
@@ -22,12 +26,14 @@ package struct ArrowWriter: ~Copyable {
     private var offsets: ByteBuffer = ByteBuffer()
     private var values: ByteBuffer = ByteBuffer()
 
-    /// Prepares the streams of some columns.
-    package init(_ columns: [LeveledField]) {
+    /// Prepares the streams of some columns; the Variants with the ids in `texts`, at any depth, become strings.
+    package init(_ columns: [LeveledField], texts: Set<Int> = []) {
         var head: ByteBuffer = ByteBuffer()
         Self.append(
-            message: 1, [nil, .tables(columns.map(\.description))], bodyBytes: 0, to: &head)
+            message: 1, [nil, .tables(columns.map { $0.description(texts: texts) })], bodyBytes: 0,
+            to: &head)
         self.columns = columns
+        self.texts = texts
         schema = head.bytes.array
     }
 
@@ -36,8 +42,10 @@ package struct ArrowWriter: ~Copyable {
         schema.count + body.capacity + validity.capacity + offsets.capacity + values.capacity
     }
 
-    /// Returns the stream of the chosen rows, which take less than 2 GiB.
-    package mutating func stream(of rows: borrowing RowGroup, where isChosen: [Bool]) -> [UInt8] {
+    /// Returns the stream of the chosen rows, which take less than 2 GiB; `text` makes the strings of Variants.
+    package mutating func stream(
+        of rows: borrowing RowGroup, where isChosen: [Bool], text: PairText? = nil
+    ) rethrows -> [UInt8] {
         let rowCount: Int = isChosen.count { $0 }
         takesAllRows = rowCount == isChosen.count
         nodes.removeAll(keepingCapacity: true)
@@ -45,7 +53,7 @@ package struct ArrowWriter: ~Copyable {
         body.removeAll(keepingCapacity: true)
         // Memory that is not written costs nothing, but each copy of a large block costs its page faults.
         body.reserveCapacity(rows.byteCount * 3 / 2 + 2 * schema.count)
-        for column in columns { add(column, of: rows, isChosen) }
+        for column in columns { try add(column, of: rows, isChosen, text) }
         var head: ByteBuffer = ByteBuffer(capacity: 2 * schema.count)
         unsafe head.append(schema.span.bytes)
         let batch: [FlatValue?] = [.number(rowCount), .pairs(nodes), .pairs(buffers)]
@@ -67,9 +75,11 @@ package struct ArrowWriter: ~Copyable {
     }
 
     private mutating func add(
-        _ column: LeveledField, of rows: borrowing RowGroup, _ isChosen: [Bool]
-    ) {
+        _ column: LeveledField, of rows: borrowing RowGroup, _ isChosen: [Bool], _ text: PairText?
+    ) rethrows {
         let children: [LeveledField] = column.children
+        let isText: Bool = children.count == 2 && texts.contains(column.field.id)
+        let parts: [[[UInt8]]] = isText ? children.map { slots(of: $0, in: rows, isChosen) } : []
         if children.isEmpty, takesAllRows, addUnchanged(column, of: rows) { return }
         var nullCount: Int = 0
         validity.removeAll()
@@ -81,17 +91,48 @@ package struct ArrowWriter: ~Copyable {
                 ? collect(leaf: column, levels, plain, isChosen)
                 : collect(nested: column, levels, isChosen)
         }
+        if isText {
+            offsets.removeAll()
+            offsets.append(Int32(0))
+            for slot in 0..<validity.count {
+                if validity.bytes.integer(at: slot, as: UInt8.self) != 0 {
+                    values.append(
+                        contentsOf: try text?(column.field.id, parts[0][slot], parts[1][slot]) ?? []
+                    )
+                }
+                offsets.append(Int32(values.count).byteSwapped)
+            }
+        }
         nodes.append((validity.count, nullCount))
         if nullCount == 0 { validity.removeAll() }
         buffers.append(body.add(bitsOf: validity))
-        switch column.field.type {
+        switch isText ? .string : column.field.type {
         case .struct, .variant: break
         case .list, .map: buffers.append(body.add(offsets))
         case .string, .binary: buffers += [body.add(offsets), body.add(values)]
         case .boolean: buffers.append(body.add(bitsOf: values))
         default: buffers.append(body.add(values))
         }
-        for child in children { add(child, of: rows, isChosen) }
+        for child in children where !isText { try add(child, of: rows, isChosen, text) }
+    }
+
+    /// Returns the bytes in each slot of a binary leaf, of which a null has none.
+    private func slots(of column: LeveledField, in rows: borrowing RowGroup, _ isChosen: [Bool])
+        -> [[UInt8]]
+    {
+        var slots: [[UInt8]] = []
+        rows.withEntries(of: column.leaf) { levels, plain in
+            var (row, end): (Int, Int) = (-1, 0)
+            for index in 0..<levels.byteCount / 2 {
+                let (repetition, definition) = levels.levels(ofEntry: index)
+                let start: Int = end
+                if definition >= column.definition { end = plain.end(ofValueAt: start) }
+                if repetition == 0 { row += 1 }
+                guard isChosen[row], definition >= column.entry.definition else { continue }
+                slots.append(end == start ? [] : plain.bytes.extracting(start + 4..<end).array)
+            }
+        }
+        return slots
     }
 
     /// Numbers without nulls have the same bytes in both formats; it returns false for any other leaf.

@@ -41,10 +41,11 @@ package struct LeveledField {
         }
     }
 
-    /// The table `Field` of Arrow's Schema.fbs.
-    var description: FlatValue {
+    /// The table `Field` of Arrow's Schema.fbs; the fields with the ids in `texts` are strings.
+    func description(texts: Set<Int>) -> FlatValue {
+        let isText: Bool = texts.contains(field.id)
         let (tag, details): (Int, [FlatValue?]) =
-            switch field.type {
+            switch isText ? .string : field.type {
             case .int: (2, [.number(32), .number(1)])
             case .long: (2, [.number(64), .number(1)])
             case .float: (3, [.number(1)])
@@ -64,7 +65,7 @@ package struct LeveledField {
         let isNullable: Int = definition > entry.definition ? 1 : 0
         return .table([
             .text(field.name), .number(isNullable), .number(tag), .table(details), nil,
-            .tables(children.map(\.description)),
+            .tables(isText ? [] : children.map { $0.description(texts: texts) }),
         ])
     }
 }

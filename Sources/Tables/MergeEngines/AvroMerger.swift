@@ -181,7 +181,9 @@ final class AvroMerger {
             let branch: Int? = plan.schema.types[type].parts.firstIndex(of: index)
             try new.set(cell) { out throws(DataError) in
                 if let branch { out.appendVarint(Int64(branch)) }
-                try write(result, as: index, or: function == .product ? .productOverflow : .overflow, to: &out)
+                try write(
+                    result, as: index, or: function == .product ? .productOverflow : .overflow,
+                    to: &out)
             }
         }
     }
@@ -207,7 +209,9 @@ final class AvroMerger {
         }
     }
 
-    private func write(_ result: Quantity, as index: Int, or overflow: MergeFlaw, to out: inout ByteBuffer)
+    private func write(
+        _ result: Quantity, as index: Int, or overflow: MergeFlaw, to out: inout ByteBuffer
+    )
         throws(DataError)
     {
         switch (result, plan.schema.types[index].kind, plan.schema.types[index].logical) {

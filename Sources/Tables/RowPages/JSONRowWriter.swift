@@ -20,10 +20,13 @@ struct JSONRowWriter: ~Copyable {
     private var bounds: [Int] = [0]
 
     /// `isWanted` may end before the page does.
-    init(of table: TableColumns, where isWanted: [Bool]) {
+    ///
+    /// With `showsVariants`, the structs that store Variants are their JSON.
+    init(of table: TableColumns, where isWanted: [Bool], showsVariants: Bool) {
         self.isWanted = isWanted
         rowCount = isWanted.count { $0 }
         var unseen: [Column] = table[.value] + table[.key]
+        if showsVariants { unseen = unseen.map(\.showingVariants) }
         while let column = unseen.popLast() {
             known[column.id] = column
             unseen += column.parts
@@ -46,8 +49,10 @@ struct JSONRowWriter: ~Copyable {
                 guard isWanted else { continue }
                 cells.write(
                     value: column.map(value.json) ?? Self.json(of: value, as: chosen.field.type))
+                // A Variant's text can be many times its bytes.
+                let isLarge: Bool = cells.count - (bounds.last ?? 0) > 65536
                 bounds.append(cells.count)
-                if row.isMultiple(of: 64) { try reserve(byteCount) }
+                if row.isMultiple(of: 64) || isLarge { try reserve(byteCount) }
             }
         }
         try reserve(byteCount)

@@ -256,20 +256,36 @@ package final class RowPage {
     ) throws -> [UInt8] {
         let isChosen: [Bool] = try choose(where: filter, without: skipped)
         // A struct can be chosen together with its fields, so the stream may be many times the rows.
-        try reserve(rows.byteCount + 2 * arrowBytes(of: arrow.columns))
-        return arrow.stream(of: rows, where: isChosen)
+        var byteCount: Int = rows.byteCount + 2 * arrowBytes(of: arrow.columns)
+        try reserve(byteCount)
+        let own: Set<Int> = Set(
+            (table[.key] + table[.value]).filter { $0.kind == .variant }.map(\.id))
+        var reserved: Int = byteCount
+        return try arrow.stream(of: rows, where: isChosen) { [reserve] id, metadata, value in
+            let text: String = Variant(metadata: metadata, value: value).text(
+                isOwn: own.contains(id))
+            byteCount += 2 * text.utf8.count
+            if byteCount > reserved {
+                reserved = byteCount + byteCount / 4
+                try reserve(reserved)
+            }
+            return Array(text.utf8)
+        }
     }
 
     /// Returns the first `limit` of those rows as a JSON array, in which each row is an array.
     package func json(
-        of chosen: [LeveledField], where filter: ColumnFilter, without skipped: [BadRow], limit: Int
+        of chosen: [LeveledField], where filter: ColumnFilter, without skipped: [BadRow],
+        limit: Int,
+        showsVariants: Bool
     ) throws -> [UInt8] {
         let isChosen: [Bool] = try choose(where: filter, without: skipped)
         let end: Int? = isChosen.indices.lazy.filter { isChosen[$0] }.dropFirst(
             min(limit, isChosen.count)
         ).first
         var writer: JSONRowWriter = JSONRowWriter(
-            of: table, where: Array(isChosen.prefix(end ?? isChosen.count)))
+            of: table, where: Array(isChosen.prefix(end ?? isChosen.count)),
+            showsVariants: showsVariants)
         for column in chosen {
             try writer.add(column, of: rows) { try reserve(rows.byteCount + $0) }
         }

@@ -29,6 +29,7 @@ extension FileColumn {
         precision = Int(json["precision"]?.integer ?? 0)
         scale = Int(json["scale"]?.integer ?? 0)
         fields = (json["fields"]?.items ?? []).map(FileColumn.init)
+        if json["variant"]?.boolean == true { (kind, fields) = (.variant, []) }
         aliases = json["sourceNames"]?.items?.compactMap(\.string) ?? []
         isRequired = json["required"]?.boolean ?? false
         isSmall = type == "int" || json["declaredType"]?.string == "int"
@@ -43,6 +44,7 @@ extension FileColumn {
         ]
         let simple: [Kind] = [
             .string, .boolean, .long, .float, .double, .decimal, .date, .timestamp, .timestamptz,
+            .variant,
         ]
         let digits: [Int] = words.dropFirst().compactMap { Int($0) }
         guard let kind = words.first.flatMap({ synonyms[$0] ?? Kind(rawValue: $0) }),
@@ -54,7 +56,7 @@ extension FileColumn {
             throw Failure(
                 "\(text) is no type for the column \(name)",
                 advice:
-                    "The types are string, boolean, int, long, float, double, decimal(PRECISION,SCALE), date, timestamp and timestamptz."
+                    "The types are string, boolean, int, long, float, double, decimal(PRECISION,SCALE), date, timestamp, timestamptz and variant."
             )
         }
         self.init(name: name, kind: kind, precision: digits.first ?? 0, scale: digits.last ?? 0)

@@ -17,6 +17,8 @@ package struct RowQuery: Equatable {
     }
 
     package var format: Format = .arrow
+    /// Whether Variants are given as JSON, which in Arrow is a string.
+    package var showsVariants: Bool = false
     /// Nil for the usual columns.
     let columns: [ColumnName]?
     @ExactName var filter: String

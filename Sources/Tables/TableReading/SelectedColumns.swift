@@ -48,7 +48,10 @@ final class SelectedColumns {
         policy =
             table.query.badRecords
             ?? (chosen.contains { $0.field.id == RecordColumn.error.id } ? .keep : .fail)
-        arrow = ArrowWriter(chosen)
+        arrow = ArrowWriter(
+            chosen,
+            texts: table.query.showsVariants
+                ? (table.columns[.key] + table.columns[.value]).variantIDs : [])
         // A star stands for the columns that the records turn out to have too.
         let isOpen: Bool =
             table.query.columns?.contains(where: \.isStar) == true && columns[.value].isEmpty
@@ -107,8 +110,17 @@ final class SelectedColumns {
                 skippedCount: bad.count, warning: table.warning)
         }
         return EncodedRows(
-            bytes: try page.json(of: arrow.columns, where: filter, without: bad, limit: limit),
+            bytes: try page.json(
+                of: arrow.columns, where: filter, without: bad, limit: limit,
+                showsVariants: table.query.showsVariants),
             namesInJSON: arrow.columns.map(\.field.name), skippedCount: bad.count,
             warning: table.warning)
+    }
+}
+
+extension [Column] {
+    /// The ids of the Variants among them, at any depth.
+    fileprivate var variantIDs: Set<Int> {
+        Set(flatMap { $0.isVariant ? [$0.id] : $0.parts.variantIDs })
     }
 }

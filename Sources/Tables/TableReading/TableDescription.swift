@@ -246,6 +246,7 @@ struct TableDescription {
                         return json(of: child, parts[child.id], own, at: inner, twins, origins)
                     })
             ),
+            ("variant", .bool(column?.isVariant == true)),
             ("twin", JSON(twins[field.id])),
             ("declaredType", JSON(column == nil ? nil : declared?.kind.rawValue)),
             ("required", .bool(column != nil && declared?.isRequired == true)),

@@ -8,7 +8,7 @@ package struct DeclaredColumn: Equatable {
         case boolean, int, long, float, double, decimal, string, binary
         case date, timestamp, timestamptz, timeMillis, timestampNanos, localNanos
         case `struct`, list, map
-        /// Any other type, which no schema is generated for.
+        /// Any other type, which no schema is generated for; a statement that names it declares the struct that stores a Variant.
         case variant
     }
 
@@ -56,12 +56,14 @@ extension DeclaredColumn {
         if let (other, _) = json.members?.first(where: { !known.contains($0.0) }) {
             throw invalid("has the member \(other.prefix(200)), which is not known")
         }
-        guard let kind = json["type"]?.string.flatMap(Kind.init), kind != .variant else {
+        guard let kind = json["type"]?.string.flatMap(Kind.init) else {
             throw invalid(
                 "needs one of the types "
-                    + Kind.allCases.dropLast().map(\.rawValue).joined(separator: ", "))
+                    + Kind.allCases.map(\.rawValue).joined(separator: ", "))
         }
-        self.init(name: name, kind: kind, isRequired: json["required"]?.boolean ?? false)
+        self.init(
+            name: name, kind: kind == .variant ? .struct : kind,
+            isRequired: json["required"]?.boolean ?? false)
         // Every open object has this column for its other members.
         fields = try (json["fields"]?.items ?? []).map(DeclaredColumn.init).filter {
             kind != .struct || $0.name != "__extra"
@@ -74,6 +76,9 @@ extension DeclaredColumn {
         }
         guard kind != .map || fields[0].kind == .string else {
             throw invalid("cannot be stored: it is a map whose keys are no strings")
+        }
+        if kind == .variant {
+            fields = Variant.fieldNames.map { DeclaredColumn(name: $0, kind: .binary) }
         }
         guard kind == .decimal else { return }
         precision = json["precision"]?.integer ?? 0

@@ -20,7 +20,7 @@ struct InputColumn {
         _ column: Column? = nil, parts: [Column], declared: DeclaredColumn?,
         _ readCell: @escaping CellReader
     ) {
-        kind = column?.kind ?? .record
+        kind = column?.isVariant == true ? .variant : column?.kind ?? .record
         fieldName = column.map { $0.sourceNames.last ?? $0.name } ?? ""
         fit = column.map {
             ScalarFit(column: $0, readCell: readCell, isInt: declared?.kind == .int)
@@ -144,6 +144,8 @@ struct InputColumn {
         // Readers get such a column as a text in JSON.
         case (.json, .string(let text)), (.extra, .string(let text)):
             return (try? JSON.read(Array(text.utf8), numbers: .exact)) ?? value
+        case (.variant, _) where !parts.isEmpty && !value.isNull:
+            return .object(try fields(of: Variant.fields(for: value)))
         case (.record, .object(let members)): return .object(try fields(of: members))
         case (.union, .object(let members)):
             let branches: [(String, JSON)] = try fields(of: members).filter { !$1.isNull }

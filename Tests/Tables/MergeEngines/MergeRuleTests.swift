@@ -173,7 +173,8 @@ import Testing
     }
 
     @Test(arguments: [
-        ("bool_and", ["true", "null", "true"], "true"), ("bool_and", ["true", "false", "true"], "false"),
+        ("bool_and", ["true", "null", "true"], "true"),
+        ("bool_and", ["true", "false", "true"], "false"),
         ("bool_or", ["false", "false"], "false"), ("bool_or", ["false", "true", "false"], "true"),
         ("product", ["-3", "null", "9007199254740993"], "-27021597764222979"),
         ("product", ["3", "0.5", "1e1"], "15.0"),

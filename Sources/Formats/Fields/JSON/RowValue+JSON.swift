@@ -64,7 +64,8 @@ extension RowValue {
             DecimalNumber.write(unsafe bytes.span.bytes, precision: .max, scale: scale, to: &writer)
         case (.group(let parts), .variant):
             return .decimal(
-                Variant(metadata: parts[0].bytes ?? [], value: parts[1].bytes ?? []).json().text)
+                Variant(metadata: parts[0].bytes ?? [], value: parts[1].bytes ?? [])
+                    .text(isOwn: column.parts.isEmpty))
         case (.group(let parts), .list): return .array(parts.map { $0.json(in: column.parts[0]) })
         case (.group(let parts), .map):
             return .object(

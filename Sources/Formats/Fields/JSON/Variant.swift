@@ -1,66 +1,180 @@
 import Avro
-import Encoding
-import SchemaCore
+import Bytes
+package import Encoding
+import KafkaProtocol
+package import SchemaCore
 
-/// A Variant as `VariantEncoder` writes it; other types and damaged parts read as null.
-struct Variant {
+/// A value in Parquet's Variant binary encoding.
+///
+/// A schema has no such type, so a table keeps a column `VARIANT` as a struct of the two parts, which any producer can fill with
+/// any bytes. Reading therefore trusts no count and no offset.
+package struct Variant {
     let metadata: [UInt8]
     let value: [UInt8]
 
-    /// Valid JSON nests no deeper.
-    private static let maxDepth: Int = 128
+    /// The names of the struct's binary fields.
+    package static let fieldNames: [String] = ["variant_metadata", "variant_value"]
 
-    func json(at start: Int = 0, depth: Int = 0) -> JSON {
-        let header = value.number(at: start, 1) >> 2
-        switch (value.number(at: start, 1) & 3, header) {
-        case (0, 1...2): return .bool(header == 1)
-        case (0, 3...6):
-            let unused = 64 - (8 << (header - 3))
-            return .int(Int64(value.number(at: start + 1, 8) << unused) >> unused)
-        case (0, 7):
-            return .double(
-                Double(bitPattern: UInt64(truncatingIfNeeded: value.number(at: start + 1, 8))))
-        case (0, 10):
-            var writer = JSONWriter()
-            let digits: [UInt8] = value.dropFirst(start + 2).prefix(16).reversed()
-            let scale = value.number(at: start + 1, 1)
-            DecimalNumber.write(
-                unsafe digits.span.bytes, precision: .max, scale: scale, to: &writer)
-            return .decimal(writer.text)
-        case (0, 16): return .string(value.text(at: start + 5, value.number(at: start + 1, 4)))
-        case (1, _): return .string(value.text(at: start + 1, header))
-        case (let type, _) where type >= 2 && depth < Self.maxDepth:
-            let width = header & 3 + 1
-            let idWidth = type == 2 ? (header >> 2) & 3 + 1 : 0
-            let ids = start + (header & (type == 2 ? 16 : 4) == 0 ? 2 : 5)
-            let count = min(value.number(at: start + 1, ids - start - 1), value.count)
-            let offsets = ids + count * idWidth
-            let first = offsets + (count + 1) * width
-            let items: [JSON] = (0..<count).map {
-                json(at: first + value.number(at: offsets + $0 * width, width), depth: depth + 1)
-            }
-            guard type == 2 else { return .array(items) }
-            return .object(
-                items.enumerated().map { (name(value.number(at: ids + $0 * idWidth, idWidth)), $1) }
-            )
-        default: return .null
+    fileprivate struct Damage: Error {}
+
+    /// The formats of the primitive types for dates and times.
+    private static let timeFormats: [Int: TimeFormat] = [
+        11: .date, 12: .timestampMicros, 13: .localMicros, 17: .timeMicros, 18: .timestampNanos,
+        19: .localNanos,
+    ]
+    /// A name is stored once however often it is used, so a small value could have a text of any size.
+    private static let maxGrowth: Int = 64
+
+    package init(metadata: [UInt8], value: [UInt8]) {
+        self.metadata = metadata
+        self.value = value
+    }
+
+    /// Returns the fields of the struct that stores a JSON value, in Base64; a value that has just these fields is that struct.
+    package static func fields(for json: JSON) throws(DataError) -> [(String, JSON)] {
+        if let members = json.members, members.map(\.0).sorted() == fieldNames { return members }
+        var encoder: VariantEncoder = VariantEncoder(keepsDecimals: true)
+        let text: [UInt8] = json.bytes
+        try unsafe encoder.encode(text.span.bytes)
+        return Variant(metadata: encoder.metadata.bytes.array, value: encoder.value.bytes.array)
+            .fields
+    }
+
+    private var fields: [(String, JSON)] {
+        zip(Self.fieldNames, [metadata, value]).map { ($0, .string(Base64.text($1))) }
+    }
+
+    /// Returns its JSON, in which dates, times, UUIDs and bytes are strings as in a printed record.
+    ///
+    /// If it is damaged or has an unknown type, that is the object of its two parts, so nothing is lost. `isOwn` says that a
+    /// broker has encoded it from JSON, whose size is limited already.
+    package func text(isOwn: Bool) -> String {
+        var writer: JSONWriter = JSONWriter()
+        var unread: Int = value.count
+        let limit: Int = isOwn ? .max : Self.maxGrowth * (metadata.count + value.count)
+        do throws(Damage) {
+            guard try metadata.number(at: 0, 1) & 15 == 1 else { throw Damage() }
+            try write(at: 0, depth: 0, unread: &unread, limit: limit, to: &writer)
+            return writer.text
+        } catch {
+            return JSON.object(fields).text
         }
     }
 
-    private func name(_ id: Int) -> String {
-        let width = metadata.number(at: 0, 1) >> 6 + 1
-        func word(_ index: Int) -> Int { metadata.number(at: 1 + index * width, width) }
-        let start = word(id + 1)
-        return metadata.text(at: 1 + (word(0) + 2) * width + start, max(word(id + 2) - start, 0))
+    /// `unread` counts the bytes that are left for values, so offsets that lead to the same one cannot multiply the work.
+    private func write(
+        at start: Int, depth: Int, unread: inout Int, limit: Int, to writer: inout JSONWriter
+    ) throws(Damage) {
+        let first: Int = try value.number(at: start, 1)
+        let (type, header): (Int, Int) = (first & 3, first >> 2)
+        guard unread > 0, depth <= JSONScanner.maxRecordDepth, writer.count <= limit else {
+            throw Damage()
+        }
+        unread -= 1
+        guard type >= 2 else {
+            let isCounted: Bool = type == 0 && (header == 15 || header == 16)
+            let size: Int =
+                type == 1
+                ? header : try isCounted ? value.number(at: start + 1, 4) : Self.size(of: header)
+            let bytes: [UInt8] = try value.part(at: start + (isCounted ? 5 : 1), size)
+            unread -= size
+            return try Self.write(bytes, as: type == 1 ? 16 : header, to: &writer)
+        }
+        let width: Int = header & 3 + 1
+        let idWidth: Int = type == 2 ? (header >> 2) & 3 + 1 : 0
+        let ids: Int = start + (header & (type == 2 ? 16 : 4) == 0 ? 2 : 5)
+        let count: Int = try value.number(at: start + 1, ids - start - 1)
+        let offsets: Int = ids + count * idWidth
+        writer.write(type == 2 ? "{" : "[")
+        for index in 0..<count {
+            if index > 0 { writer.write(",") }
+            if type == 2 {
+                try Self.write(
+                    name(value.number(at: ids + index * idWidth, idWidth)), as: 16, to: &writer)
+                writer.write(":")
+            }
+            try write(
+                at: offsets + (count + 1) * width
+                    + value.number(at: offsets + index * width, width),
+                depth: depth + 1, unread: &unread, limit: limit, to: &writer)
+        }
+        writer.write(type == 2 ? "}" : "]")
+    }
+
+    /// The number of bytes behind the header of a primitive type that has no length.
+    private static func size(of type: Int) throws(Damage) -> Int {
+        switch type {
+        case 0...2: 0
+        case 3...6: 1 << (type - 3)
+        case 8...10: 1 + 4 << (type - 8)
+        case 11, 14: 4
+        case 7, 12, 13, 17...19: 8
+        case 20: 16
+        default: throw Damage()
+        }
+    }
+
+    private static func write(_ bytes: [UInt8], as type: Int, to writer: inout JSONWriter)
+        throws(Damage)
+    {
+        var number: Int64 {
+            let unused: Int = 64 - 8 * bytes.count
+            let bits: Int64 = bytes.reversed().reduce(0) { $0 << 8 | Int64($1) }
+            return (bits << unused) >> unused
+        }
+        switch type {
+        case 0: writer.writeNull()
+        case 1, 2: writer.write(boolean: type == 1)
+        case 3...6: writer.write(integer: number)
+        case 7: writer.write(double: Double(bitPattern: UInt64(bitPattern: number)))
+        case 8...10:
+            let digits: [UInt8] = bytes.dropFirst().reversed()
+            DecimalNumber.write(
+                unsafe digits.span.bytes, precision: .max, scale: Int(bytes[0]), to: &writer)
+        case 14: writer.write(float: Float(bitPattern: UInt32(truncatingIfNeeded: number)))
+        case 15: unsafe writer.write(base64: bytes.span.bytes)
+        case 16: do { try unsafe writer.write(utf8: bytes.span.bytes) } catch { throw Damage() }
+        case 20: unsafe FixedText.write(uuid: bytes.span.bytes, to: &writer)
+        default: timeFormats[type]?.write(number, to: &writer)
+        }
+    }
+
+    private func name(_ id: Int) throws(Damage) -> [UInt8] {
+        let width: Int = try metadata.number(at: 0, 1) >> 6 + 1
+        func word(_ index: Int) throws(Damage) -> Int {
+            try metadata.number(at: 1 + index * width, width)
+        }
+        let (count, start): (Int, Int) = try (word(0), word(id + 1))
+        guard id < count else { throw Damage() }
+        return try metadata.part(at: 1 + (count + 2) * width + start, word(id + 2) - start)
     }
 }
 
 extension [UInt8] {
-    fileprivate func number(at start: Int, _ width: Int) -> Int {
-        dropFirst(start).prefix(width).reversed().reduce(0) { $0 << 8 | Int($1) }
+    /// Reads an unsigned number of at most four bytes.
+    fileprivate func number(at start: Int, _ width: Int) throws(Variant.Damage) -> Int {
+        guard start + width <= count else { throw Variant.Damage() }
+        return self[start..<start + width].reversed().reduce(0) { $0 << 8 | Int($1) }
     }
 
-    fileprivate func text(at start: Int, _ count: Int) -> String {
-        String(decoding: dropFirst(start).prefix(count), as: UTF8.self)
+    fileprivate func part(at start: Int, _ size: Int) throws(Variant.Damage) -> [UInt8] {
+        guard size >= 0, start + size <= count else { throw Variant.Damage() }
+        return Array(self[start..<start + size])
+    }
+}
+
+extension Column {
+    /// Whether its values are Variants, either by its kind or as the struct that stores one.
+    package var isVariant: Bool {
+        kind == .variant
+            || kind == .record && parts.map(\.name) == Variant.fieldNames
+                && parts.allSatisfy { $0.kind == .binary }
+    }
+
+    /// The column for showing values, in which each struct that stores a Variant has that kind, and keeps its parts.
+    package var showingVariants: Column {
+        var shown: Column = self
+        if isVariant { shown.kind = .variant } else { shown.parts = parts.map(\.showingVariants) }
+        return shown
     }
 }

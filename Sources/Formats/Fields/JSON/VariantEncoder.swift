@@ -12,7 +12,7 @@ struct VariantEncoder: ~Copyable {
     /// The types of the specification that JSON needs.
     private enum Primitive: UInt8 {
         case null, `true`, `false`, int8, int16, int32, int64, double
-        case decimal16 = 10
+        case decimal4, decimal8, decimal16
         case string = 16
     }
 
@@ -30,6 +30,11 @@ struct VariantEncoder: ~Copyable {
     /// The members and the items of the objects and arrays that are open.
     private var entries: KeyStack = KeyStack()
     private var text: ByteBuffer = ByteBuffer()
+
+    private let keepsDecimals: Bool
+
+    /// With `keepsDecimals`, each fraction of at most 38 digits is a decimal, as in Spark.
+    init(keepsDecimals: Bool = false) { self.keepsDecimals = keepsDecimals }
 
     mutating func encode(_ json: RawSpan) throws(DataError) {
         if recent.isEmpty { recent = [Int](repeating: .max, count: 1_024) }
@@ -77,11 +82,11 @@ struct VariantEncoder: ~Copyable {
 
     private mutating func begin(_ type: Primitive) { value.append(type.rawValue << 2) }
 
-    /// Only a number that is too long for a double, and at least 1, becomes a decimal.
+    /// Without ``keepsDecimals``, only a number that is too long for a double, and at least 1, becomes a decimal.
     ///
     /// DuckDB 1.5 prints smaller decimals as invalid JSON, and crashes at 1e-18.
     private mutating func append(_ number: DecimalNumber) throws(DataError) {
-        let isExact = !number.isCut && -37...0 ~= number.exponent
+        let isExact = !number.isCut && (keepsDecimals ? -38 : -37)...0 ~= number.exponent
         let digits = number.isNegative ? -Int128(number.digits) : Int128(number.digits)
         if number.exponent == 0, let whole = Int(exactly: digits), whole != 0 || !number.isNegative
         {
@@ -91,10 +96,19 @@ struct VariantEncoder: ~Copyable {
                 ? (.int8, 1) : bits <= 16 ? (.int16, 2) : bits <= 32 ? (.int32, 4) : (.int64, 8)
             begin(type)
             value.append(littleEndian: whole, width: width)
-        } else if isExact, number.digits >= .ten(toThe: max(18, -number.exponent)) {
-            begin(.decimal16)
+        } else if isExact,
+            keepsDecimals
+                ? digits != 0 || !number.isNegative
+                : number.digits >= .ten(toThe: max(18, -number.exponent))
+        {
+            let precision: Int = max(number.digitCount, -number.exponent)
+            let (type, width): (Primitive, Int) =
+                precision <= 9
+                ? (.decimal4, 4) : precision <= 18 ? (.decimal8, 8) : (.decimal16, 16)
+            begin(type)
             value.append(UInt8(-number.exponent))
             value.append(digits.byteSwapped)
+            value.truncate(to: value.count - 16 + width)
         } else {
             let double = try number.double(isLossy: &isLossy)
             begin(.double)

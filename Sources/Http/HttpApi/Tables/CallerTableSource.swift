@@ -210,6 +210,7 @@ extension TableReader {
             columns: given.text("columns"), filter: given.text("filter"),
             badRecords: given.choice("badRecords", of: RowQuery.BadRecords.allCases, \.rawValue),
             twins: given.text("twins"))
+        query.showsVariants = try given.word("variants", of: ["binary", "json"]) == "json"
         let limit: Int64? = try given.integer("limit", in: 0...Int64.max)
         if try given.word("format", of: ["arrow", "json"]) == "json" {
             query.format = .json(limit: Int(limit ?? .max))

@@ -9,7 +9,7 @@ import TableReading
 extension Endpoint {
     /// Reading topics as tables, for Flink, Spark and Python.
     static var tables: [Endpoint] {
-        let read: [String] = ["topicId", "columns", "filter", "badRecords", "twins"]
+        let read: [String] = ["topicId", "columns", "filter", "badRecords", "twins", "variants"]
         let paged: [String] =
             read + [
                 "from", "to", "changes", "snapshotOffset", "logVersion", "origin", "maxWaitMs",

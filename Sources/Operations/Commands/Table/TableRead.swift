@@ -15,7 +15,7 @@ struct TableRead: ParsableCommand {
             With --json, each row is an object on a line. `strom table load` reads both.
 
             In CSV, a text that a spreadsheet would run as a formula gets an apostrophe
-            before it, unless you add --exact. Bytes are Base64.
+            before it, unless you add --exact. Bytes are Base64, and a Variant is JSON.
 
             EXAMPLES
               strom table read orders --where 'price > 3' --limit 10
@@ -130,6 +130,8 @@ struct TableRead: ParsableCommand {
             ("format", "json"), ("topicId", table["topicId"]?.string), ("to", end),
             ("maxWaitMs", "500"),
             ("snapshotOffset", table["key"]?.items?.isEmpty == false ? end : nil),
+            // An older broker neither describes Variants, nor takes the parameter.
+            ("variants", table["columns"]?.items?.first?["variant"] == nil ? nil : "json"),
             ("columns", columns), ("filter", condition),
             ("badRecords", skipBadRecords ? "skip" : nil),
             ("limit", limit.map { "\(Int($0) - count)" }),

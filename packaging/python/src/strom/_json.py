@@ -1,7 +1,7 @@
 """Writes batches of Arrow as the JSON of POST /rows.
 
 Each column becomes a column of JSON texts, and these are joined into rows. Arrow's kernels do both, so Python touches no single
-value except bytes and UUIDs. The broker then checks the values, and encodes the records.
+value except bytes, UUIDs and Variants. The broker then checks the values, and encodes the records.
 """
 
 # pyarrow is optional and not typed.
@@ -33,6 +33,7 @@ _SPELLINGS = {"ä": "ae", "æ": "ae", "ö": "oe", "œ": "oe", "ø": "oe", "ü": 
 #: The types of columns that keep each digit of a number.
 _EXACT = ("long", "decimal", "string")
 _TEXT = pyarrow.string()
+_VARIANT_PARTS = [("metadata", True), ("value", True)]
 #: The bytes that need no escape in a string.
 _PLAIN = bytes(range(32, 256)).translate(None, b'"\\')
 
@@ -132,7 +133,7 @@ def _members(names: Sequence[str], arrays: Sequence[Any], columns: Sequence[Colu
     for position, (name, array) in enumerate(zip(names, arrays)):
         spelling, column = column_of(name, columns)
         yield "," * bool(position) + json.dumps(spelling) + ":"
-        if not array.null_count and (parts := _string_parts(array)):
+        if not array.null_count and not column.get("variant") and (parts := _string_parts(array)):
             yield from parts
         else:
             yield _texts(array, name, column).fill_null("null")
@@ -151,6 +152,10 @@ def _string_parts(array: Any) -> Optional[Tuple[str, Any, str]]:
 def _texts(array: Any, name: str, column: Column) -> Any:
     """The JSON of each value, or null."""
     kind, parts = array.type, column.get("fields") or [{}]
+    if column.get("variant") and is_text(kind):
+        return pyarrow.array([text if text is None or _is_json(text) else json.dumps(text) for text in array.to_pylist()], _TEXT)
+    if column.get("type") == "variant" and types.is_struct(kind) and [(each.name, is_bytes(each.type)) for each in kind] == _VARIANT_PARTS:
+        raise ValueError(f'column {name}: the topic stores JSON, and not the bytes of a Variant; read it with variants="json"')
     if strings := _string_parts(array):
         return _joined(*strings)
     if types.is_integer(kind) or types.is_boolean(kind):
@@ -181,6 +186,15 @@ def _texts(array: Any, name: str, column: Column) -> Any:
     if is_list(kind):
         return _joined("[", _regrouped(_texts(array.flatten(), name, parts[0]).fill_null("null"), array), "]")
     raise unsupported(name, kind)
+
+
+def _is_json(text: str) -> bool:
+    try:
+        # JSON has no NaN, at which `int` fails. Long integers stay texts, because Python limits their digits.
+        json.loads(text, parse_constant=int, parse_int=str)
+    except (ValueError, RecursionError):
+        return False
+    return True
 
 
 def _escaped(texts: Any) -> Any:

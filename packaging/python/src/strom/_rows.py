@@ -24,7 +24,7 @@ _OF_ANSWERS = ("__change", "__change_offset", "__change_timestamp", "__lookup")
 def read(url: Optional[str] = None, topic: str = "", *, columns: Optional[Sequence[str]] = None, filter: str = "", stream: bool = False,
          all_records: bool = False, bad_records: str = "fail", headers: Optional[Mapping[str, str]] = None,
          timeout: float = 60.0, user: Optional[str] = None, password: Optional[str] = None, profile: Optional[str] = None,
-         start: Bound = None, end: Bound = None) -> Any:
+         start: Bound = None, end: Bound = None, variants: str = "binary") -> Any:
     """The committed rows that a topic has now, as a `pyarrow.Table`, or with `stream` as a `pyarrow.RecordBatchReader`.
 
     It has every write that was acknowledged before the call, or raises `ApiError`.
@@ -38,6 +38,8 @@ def read(url: Optional[str] = None, topic: str = "", *, columns: Optional[Sequen
     partitions, or a dictionary of offsets by partition. A compacted topic then has the rows that were current at the offset
     `end`; with a time, it has those of its present rows that were written then.
 
+    A Variant is a struct of two binary fields, or with `variants="json"` the text of its JSON, which `strom.write` takes too.
+
     `url` is that of any broker's admin listener. The login is `user` and `password`, that of a `profile` of the command line,
     or an `Authorization` among the `headers`. A profile also gives its certificates, and its registry as the default `url`.
     """
@@ -45,7 +47,7 @@ def read(url: Optional[str] = None, topic: str = "", *, columns: Optional[Sequen
         raise TypeError("columns takes a list of names")
     if not topic:
         raise TypeError("read needs a topic")
-    reader = _Reader(access(url, user, password, profile, headers or {}), topic, bad_records, timeout, start)
+    reader = _Reader(access(url, user, password, profile, headers or {}), topic, bad_records, timeout, start, variants)
     if columns is None and stream:
         columns = [each["name"] for each in reader.table["columns"] if not each["masked"] and each["name"] not in _OF_ANSWERS]
     pages = reader.rows(columns, _within(filter, start, end), bool(reader.table["key"]) and not all_records, end)
@@ -88,11 +90,13 @@ def _fitting(page: Any, schema: Any) -> Any:
 class _Reader:
     """Reads the partitions of a topic up to the ends that they had at its creation."""
 
-    def __init__(self, broker: Access, topic: str, bad_records: str, timeout: float, start: Bound) -> None:
+    def __init__(self, broker: Access, topic: str, bad_records: str, timeout: float, start: Bound, variants: str) -> None:
         self.arrow: Any = require("pyarrow", "strom.read")
         self._broker: Access = broker
         self._url: str = f"{broker.url}/api/v1/topics/{urllib.parse.quote(topic, safe='')}"
         self._bad_records: str = bad_records
+        # An older broker does not know the parameter.
+        self._variants: Dict[str, str] = {} if variants == "binary" else {"variants": variants}
         self._timeout: float = timeout
         self._start: Bound = start
         query = {"time": max(0, int(start.timestamp() * 1000))} if isinstance(start, datetime) else {}
@@ -137,7 +141,7 @@ class _Reader:
 
     def _pages(self, partition: int, wanted: Mapping[str, object]) -> Iterator[Tuple[Any, int]]:
         """Yields each page with the number of rows that it has skipped."""
-        query = {"topicId": self.table["topicId"], "badRecords": self._bad_records, "maxWaitMs": 500, **wanted}
+        query = {"topicId": self.table["topicId"], "badRecords": self._bad_records, "maxWaitMs": 500, **self._variants, **wanted}
         while True:
             body, told = self._call(f"partitions/{partition}/rows", query)
             if told.get("Strom-Warning"):

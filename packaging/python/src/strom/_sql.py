@@ -19,7 +19,8 @@ def sql(url: Optional[str] = None, query: str = "", *, parameters: Union[None, S
     """The result of a SELECT in DuckDB's SQL, as a `pyarrow.Table`. `parameters` has the values of its `?` or `$name`.
 
     Each topic that the query names is read into memory with `strom.read`, whose other arguments this takes too. Its table has
-    the columns of its rows. It has a column of the records, such as `__offset`, only if the query names that.
+    the columns of its rows. It has a column of the records, such as `__offset`, only if the query names that. A Variant is the
+    text of its JSON, as in `payload ->> 'user'`.
     """
     if not query:
         raise TypeError("sql needs a query")
@@ -54,7 +55,8 @@ def sql(url: Optional[str] = None, query: str = "", *, parameters: Union[None, S
                 raise ValueError(f"DuckDB cannot tell the topics {registered[topic.lower()]} and {topic} apart")
             condition = pushed_filter(database, nodes, table, parameters or ())
             database.register(topic, read(url, topic, columns=_columns(table, named), filter=condition, bad_records=bad_records,
-                                          headers=headers, timeout=timeout, user=user, password=password, profile=profile))
+                                          headers=headers, timeout=timeout, user=user, password=password, profile=profile,
+                                          variants="json" if "variant" in table["columns"][0] else "binary"))
         try:
             return database.sql(query, params=parameters).to_arrow_table()
         except duckdb.CatalogException as error:

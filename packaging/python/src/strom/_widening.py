@@ -23,7 +23,7 @@ def widening(frame: Frame, names: Sequence[str], columns: Sequence[Column]) -> T
     trial = {}
     for name in names:
         _, column = column_of(name, columns)
-        if not column or column["type"] in _NESTED:
+        if not column or (column["type"] in _NESTED and not column.get("variant")):
             wanted.append({**frame.declared(name), "name": column.get("name", plain_name(name))})
         elif column["part"] == "value" and column["type"] in ("long", "decimal") and (needed := _needed(table[name], column)):
             wanted.append({"name": column["name"], **needed})

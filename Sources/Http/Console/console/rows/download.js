@@ -17,14 +17,17 @@ const quoted = (text) => /^$|^\s|\s$|[",;|\t\r\n]/.test(text) ? `"${text.replace
 /** The apostrophe keeps a spreadsheet from running a formula, and a load takes it away again. @param {string} text */
 const guardStart = (text) => /^'*[=+\-@\t\r]/.test(text) ? `'${text}` : text;
 
-/** @param {Apostrophes} csv @param {string} json */
-const csvCell = (csv, json = "null") =>
-    json === "null" ? "" : quoted(json[0] === '"' ? csv.add(JSON.parse(json)) : json);
+/** A column for any JSON keeps the text "7" and the number 7 apart. @param {Api.TableColumn} column */
+const takesJson = ({ variant, kind }) => variant || kind === "json";
 
-/** @param {Row} row @param {string[]} columns @param {Apostrophes?} csv null for JSON */
-const lineOf = (row, columns, csv) =>
+/** @param {Apostrophes} csv @param {boolean} isJson @param {string} json */
+const csvCell = (csv, isJson, json = "null") =>
+    json === "null" ? "" : quoted(json[0] === '"' && !isJson ? csv.add(JSON.parse(json)) : json);
+
+/** @param {Row} row @param {string[]} columns @param {Set<string>} ofJson @param {Apostrophes?} csv null for JSON */
+const lineOf = (row, columns, ofJson, csv) =>
     csv
-        ? `${columns.map((name) => csvCell(csv, row.get(name)))}\r\n`
+        ? `${columns.map((name) => csvCell(csv, ofJson.has(name), row.get(name)))}\r\n`
         : `{${[...row].map(([name, json]) => `${JSON.stringify(name)}:${json}`)}}\n`;
 
 /** @param {string} topic @param {string | undefined} filter */
@@ -39,12 +42,14 @@ export function downloadRows(topic, filter) {
         async act({ format }, { signal, say }) {
             const table = await call("GET", path`topics/${topic}/table`, { signal }), parts = [];
             const csv = format === "jsonl" ? null : new Apostrophes(format === "csv" ? guardStart : null);
+            const described = /** @type {Api.TableColumn[]} */ (table.columns);
+            const ofJson = new Set(described.filter(takesJson).map(({ name }) => name));
             let count = 0, size = 0, names = /** @type {string[]} */ ([]), notes = "";
             for await (const { columns, rows, warnings } of pages(table, filter, signal)) {
                 if (csv && count && `${columns}` !== `${names}`) {
                     throw new Error("The table has got a new column meanwhile. Try again.");
                 }
-                const text = rows.map((row) => lineOf(row, columns, csv)).join("");
+                const text = rows.map((row) => lineOf(row, columns, ofJson, csv)).join("");
                 if ((size += text.length) > MAX_BYTES) {
                     throw new Error(`A download can have ${bytes(MAX_BYTES)}. Use a filter, or strom table read.`);
                 }

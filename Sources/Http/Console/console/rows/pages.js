@@ -17,7 +17,7 @@ export async function* pages({ topic, topicId, key, partitions, warnings }, filt
     const badRecords = most < Infinity ? "skip" : "fail";
     let skipped = 0;
     for (const { partition, startOffset, endOffset: to, logVersion: first } of partitions) {
-        const fixed = { format: "json", topicId, filter, to, badRecords, maxWaitMs: 500 };
+        const fixed = { format: "json", variants: "json", topicId, filter, to, badRecords, maxWaitMs: 500 };
         let from = Math.min(startOffset, to), logVersion = first ?? "";
         do {
             const limit = most < Infinity && most, snapshotOffset = key.length > 0 && to;

@@ -22,7 +22,8 @@ function described({ columns, key }, name) {
     const ofKey = /** @type {Api.TableColumn[]} */ (columns.find((column) => column.part === "key")?.fields ?? []);
     const column = columns.find((each) => each.name === name) ??
         ofKey.find((each) => each.name === unprefixed(name).replace(/^__key_/, ""));
-    const type = column ? typeName({ ...column, type: column.declaredType ?? column.type }) : "";
+    const declared = column?.variant ? "variant" : column?.declaredType;
+    const type = column ? typeName({ ...column, type: declared ?? column.type }) : "";
     const isKey = key.includes(name) ||
         key.length > 0 && ofKey.some((field) => field === column || field.twin === name);
     return { name, type, isKey };
