@@ -29,9 +29,12 @@ class Proxy:
         with client, suppress(OSError):
             if found := self.target():
                 with socket.create_connection(found) as server:
-                    back = in_background(copy, server, client)
-                    copy(client, server)
+                    back = in_background(self.copy, server, client)
+                    self.copy(client, server)
                     back.join()
+
+    def copy(self, source: socket.socket, sink: socket.socket) -> None:
+        copy(source, sink)
 
     def __enter__(self) -> "Proxy":
         return self

@@ -155,8 +155,8 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "The copy of {{ $labels.topic }} is {{ $value | humanizeDuration }} behind its original"
-          description: A failover would lose these records. `strom cluster status` says whether the mirror has stopped.
+          summary: "The checkpoint of the copy of {{ $labels.topic }} is {{ $value | humanizeDuration }} old"
+          description: A failover can lose all newer records and offsets. `strom cluster status` says whether the mirror has stopped.
       - alert: StromLakeFails
         expr: strom_lake_failing_tables > 0
         for: 10m

@@ -47,8 +47,8 @@ struct FailoverLosses {
         checkpoint.map { time in
             let age: LengthOfTime = LengthOfTime(
                 seconds: max(0, now.rawValue - time.rawValue) / 1000)
-            return "records and offsets that were committed after the checkpoint may be missing: "
-                + "it is \(time.iso8601), \(age.words) ago"
+            return "what was committed after the checkpoint may be missing; "
+                + "the checkpoint is \(time.iso8601), \(age.words) ago"
         }
     }
 

@@ -60,9 +60,11 @@ struct MirrorReadiness {
             compared?.others ?? [
                 "the old cluster does not answer, so its latest changes of ACLs, quotas and settings are not compared"
             ] + losses.gaps(.risks, .settings)
+        // Another cluster may answer at the address by now.
+        let answered: String? = compared?.revoked == nil ? nil : try? source?.clusterID()
         revoked =
-            compared?.revoked
-            ?? losses.sources.sorted().flatMap {
+            (compared?.revoked ?? [])
+            + losses.sources.filter { $0 != answered }.sorted().flatMap {
                 MirroredProtections.revoked(by: $0, in: target, standby)
             }
         if isForced, let refusal = standby.refusal {

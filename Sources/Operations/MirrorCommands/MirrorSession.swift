@@ -73,6 +73,9 @@ struct MirrorSession {
         guard follower.leftOut.isEmpty else {
             throw Failure("not all topics are copied: \(follower.leftOut.joined(separator: ", "))")
         }
+        guard !follower.wasInterrupted else {
+            throw Failure(follower.gaps.joined(separator: "; "), advice: "Run this command again.")
+        }
         return progress
     }
 

@@ -19,6 +19,8 @@ final class MirroredCluster {
     private var findings: MirrorCheckpoints.Findings
     private var storesEntries: Bool = false
     private var pending: PendingCheckpoint?
+    /// Whether the latest checkpoint was dropped, because a cluster could not be asked for a while.
+    private(set) var wasInterrupted: Bool = false
     /// When the latest update began, and the latest checkpoint.
     private var began: (update: Instant, checkpoint: Instant) = (.now(), .now())
     private var groupGaps: MirroredGroups.Gaps = MirroredGroups.Gaps()
@@ -118,7 +120,8 @@ final class MirroredCluster {
         }
         guard let checkpoint = pending.take() else { return true }
         groupGaps = groups.write(checkpoint.positions)
-        guard checkpoint.isWhole, !groupGaps.isInterrupted else { return true }
+        wasInterrupted = !checkpoint.isWhole || groupGaps.isInterrupted
+        guard !wasInterrupted else { return true }
         try store((checkpoint.time, checkpoint.completed))
         findings.previous = (checkpoint.time, checkpoint.originals)
         overview.checkpoint = checkpoint.time

@@ -114,6 +114,8 @@ FEATURES = [
     feature("registry", "registry:measure", "look-ups of schemas by id", dict(schemas=10_000, connections=16, seconds=5), 3,
             brokers=1, settings=SERVED),
     feature("scan", "scan:measure", "filters over JSON in the HTTP API", dict(mebibytes=190, seconds=2), 5, brokers=1, settings=SERVED),
+    feature("standby", "standby:measure", "the age of a standby's checkpoint, with a primary in another region",
+            dict(groups=200, queues=0, topics=100, partitions=3, round_trip_ms=60, seconds=60), brokers=1, settings=SERVED),
     feature("tables-rows", "rows:pages", "CPU for rows in Arrow, beside polars on one thread", dict(orders=400_000), 7),
     feature("tables-pruning", "rows:pruning", "CPU for one day of a hundred, beside a full scan", dict(orders=30_000), 5),
     feature("tables-lookups", "rows:lookups", "CPU for POST /lookups", dict(orders=200_000, calls=20), 5),

@@ -20,6 +20,7 @@ ELSEWHERE = {
 VARYING = [
     (r"(?<![\w-])[\w-]{22}(?![\w-])", "ID"),
     (r"\d{4}-\d\d-\d\d[T ][\d:.]+Z?", "TIME"),
+    (r"\d+s ago", "AGE"),
     (r"leader +\d+ in epoch \d+", "leader NODE"),
     (r"leader, broker", "voter, broker"),
     (r"(broker +(?:up|down|fenced|behind)) +\d+", r"\1 LAG"),

@@ -1,7 +1,6 @@
 """A standby cluster, and `strom mirror finish --force`."""
 
 import json
-import re
 import signal
 import time
 
@@ -11,9 +10,10 @@ from confluent_kafka.admin import AdminClient
 from lib.cluster import until
 from lib.commands import run, strom
 from lib.keyed import send
+from lib.mirror.regions import lags
 from lib.mirror.steps import copy, edges, mirroring, setting, write
 from lib.prepared import begin
-from lib.records import create, register, request, served
+from lib.records import create, register, served
 
 
 def fail_over(source, target, *words):
@@ -21,20 +21,16 @@ def fail_over(source, target, *words):
     return json.loads(strom(target, "mirror", "finish", "--from", source.bootstrap, "--force", "--json", *words))
 
 
-def lag_seconds(api):
-    with request(api, "/metrics") as answer:
-        found = re.search(r'^strom_mirror_lag_seconds\{topic="t"\} (\d+)', answer.read().decode(), re.MULTILINE)
-    return found and int(found[1])
-
-
-def test_the_lag_grows_while_nobody_feeds_a_copy(source, api):
+def test_the_lag_grows_while_nobody_feeds_a_copy_and_outlasts_a_restart(source, api):
     write(source.bootstrap, 1)
     copy(source, api.broker)
-    until(lambda: lag_seconds(api) >= 2, "the lag", pause=0.2)
+    until(lambda: 3 <= lags(api)["t"] < 60, "the lag", pause=0.2)
+    api.broker.restart(signal.SIGKILL)
+    assert 3 <= until(lambda: lags(api), "the metric")["t"] < 60
     with mirroring(source.bootstrap, api.broker.bootstrap):
-        until(lambda: lag_seconds(api) == 0, "the end of the lag", pause=0.1)
+        until(lambda: lags(api)["t"] < 3, "the end of the lag", pause=0.1)
     fail_over(source, api.broker)
-    assert lag_seconds(api) is None
+    assert lags(api) == {}
 
 
 @pytest.mark.long
