@@ -34,6 +34,8 @@ package final class Mask {
     private var isDecoded: Bool = false
 
     private static let unknownFields: [UInt8] = Array("@unknown".utf8)
+    /// The field of a struct that has the members of a Variant in bytes.
+    private static let variantValue: [UInt8] = Array("variant_value".utf8)
     private static let anyType: [UInt8] = Array("@type".utf8)
     private static let unknownType: [UInt8] = Array("type_url".utf8)
     private static let envelope = (schema: Array("schema".utf8), payload: Array("payload".utf8))
@@ -106,7 +108,7 @@ package final class Mask {
         let isEnvelope = !isDecoded && active == roots && hasSchema(scanner)
         repeat {
             let name = json.extracting(scanner.name())
-            if isOpaque || name.equals(Self.unknownFields)
+            if isOpaque || name.equals(Self.unknownFields) || name.equals(Self.variantValue)
                 || names.test(name, { follow($0, from: active) })
             {
                 hide(scanner.value(), of: json, &buffer)

@@ -88,8 +88,8 @@ package struct MaskPaths: Sendable {
         guard let last = mask.last(where: { $0 != ["*"] }), let end = own.last else { return true }
         // A mask also hides headers, JSON strings and unknown Protobuf fields that its path passes through.
         guard !zip(mask, own).allSatisfy(matches), !own.contains("@unknown") else { return true }
-        // Avro's unions and Protobuf's `Any` wrap such a string in a member of their own.
-        let isWrapped = own.count > 1 && ["string", "bytes", "value"].contains(end)
+        // Avro's unions and Protobuf's `Any` wrap such a string in a member of their own, and a Variant has its members in one.
+        let isWrapped = own.count > 1 && ["string", "bytes", "value", "variantvalue"].contains(end)
         return !last.isDisjoint(with: own) || mask.contains { $0.contains(end) }
             || isWrapped && Self.mask(mask, mayHide: own.dropLast())
     }
