@@ -8,6 +8,7 @@ from decimal import Decimal
 
 import pyarrow
 import pytest
+import strom as package
 from confluent_kafka import Producer
 from lib.api import Api
 from lib.cluster import until
@@ -144,6 +145,23 @@ def test_a_busy_table_goes_on_from_the_rows_that_another_engine_has_written(api)
     send_under("last", ("replaced", '{"n":100}'), ("erased", None))
     send_under("aggregate:sum(n)", ("replaced", '{"n":1}'), ("erased", '{"n":1}'))
     assert [value for _, _, _, value, _ in stored(api, "busy")[-2:]] == [b'{"n":101}', b'{"n":1}']
+
+
+def test_booleans_and_products_are_aggregated_in_avro(api):
+    url, engine = f"http://{api.broker.admin}", "aggregate:bool_and(every),bool_or(some),product(whole),product(rate)"
+    changes = [(True, False, 3, 0.5), (False, True, None, 3.0), (True, None, -2, None)]
+    table = [dict(zip(("id", "every", "some", "whole", "rate"), (1, *each))) for each in changes]
+    package.write(url, "functions", table, primary_key="id", configs={"strom.merge": engine})
+    assert rows(api, "functions", *table[0])[0] == [(1, False, True, -6, 1.5)]
+    with pytest.raises(ValueError, match="rate, whole"):
+        package.write(url, "functions", table)
+    for function, value, reason in ("product", Decimal("1.5"), "takes no decimal"), ("bool_or", 1, "true or false"):
+        with pytest.raises(package.ApiError, match=reason):
+            package.write(url, "misfit", [{"id": 1, "v": value}], primary_key="id", configs={"strom.merge": f"aggregate:{function}(v)"})
+    assert "bool_and and bool_or" in said(api.broker, "topic", "create", "listed", "--config", "strom.merge=aggregate:listagg(v)", succeeds=False)
+    package.write(url, "functions", [{"id": 1, "whole": 2**62}], add_to_sums=True)
+    until(lambda: "the product does not fit" in status(api), "the alert")
+    strom(api.broker, "topic", "delete", "functions")
 
 
 def test_a_plain_consumer_reads_json_that_two_producers_have_merged(api):

@@ -34,3 +34,14 @@ def test_a_single_partition_by_default_is_pointed_out(site, tab):
     tab.fill({"Name": "narrow", "More settings": "strom.merge=partial"})
     tab.click("Create")
     tab.sees("a merged table cannot grow")
+
+
+def test_an_expiry_says_what_it_deletes_before_it_is_set(site, tab):
+    site.create("sessions", configs={"strom.merge": "last"})
+    site.produce("sessions__in", [{"key": "k", "value": "v"}])
+    until(lambda: site.read("sessions"), "the row")
+    tab.open("topics/sessions/settings")
+    tab.main.get_by_role("row").filter(has_text="strom.merge.expiry.ms").get_by_role("button", name="Edit").click()
+    tab.fill({"Value": "2 days"})
+    tab.click("Save")
+    tab.sees("This deletes up to 1 record", "rows that do not change within that time")

@@ -88,6 +88,23 @@ def test_a_download_keeps_texts_and_digits_and_can_be_loaded(site, tab):
         assert stored(site, f"texts-{form}") == tuples(table)
 
 
+def test_a_variant_is_shown_downloaded_and_loaded_as_json(site, tab):
+    wanted = [(0, '{"a":[1,2.50]}'), (1, '"7"'), (2, "7")]
+    for name in "documents", "documents-again":
+        site.call("PUT", f"topics/{name}/table", {"columns": [{"name": "id", "type": "long"}, {"name": "payload", "type": "variant"}]})
+    strom.write(site.url, "documents", [{"id": id, "payload": text} for id, text in wanted])
+    tab.open("topics/documents/table")
+    expect(tab.main.locator("th")).to_have_text(["idlong", "payloadvariant"])
+    tab.sees(wanted[0][1])
+    data = download(tab, "csv")
+    tab.open("topics/documents-again/table")
+    tab.sees("No rows yet")
+    drop(tab, "documents.csv", data)
+    tab.finish("Load")
+    expect(tab.rows("rows")).to_have_count(3)
+    assert stored(site, "documents-again") == wanted
+
+
 def test_a_dropped_file_becomes_a_new_table(site, tab):
     tab.open("topics")
     drop(tab, "new orders.csv.gz", gzip.compress(f"id;zip;unit price\n9007199254740993;01234;1,10\n2;{MARKUP};2,25\n".encode("utf-16")))
