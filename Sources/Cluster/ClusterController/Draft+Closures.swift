@@ -2,6 +2,7 @@ package import Bytes
 package import ClusterMetadata
 import Configuration
 import KafkaMessages
+package import Syscalls
 
 /// The steps of a switch between two clusters (decision 38); `strom mirror switch` decides when they are due.
 ///
@@ -23,7 +24,7 @@ extension Draft {
                     "The topic \(rescaled) is being rescaled. Wait for that, or cancel it.")
             }
         case .closed where present?.id == new.id && present?.phase == .draining: break
-        case .standby where present?.id == new.id && present?.freezesLogs == true: break
+        case .standby where present?.id == new.id && present?.isClosed == true: break
         case .replaced where present?.phase != .standby:
             for name in image.derivedTopics.sorted() {
                 if let topic = image.topics[name] { cancelRescaling(of: topic) }
@@ -43,10 +44,10 @@ extension Draft {
     /// Makes a topic of a closed cluster the copy of one that has all its records.
     ///
     /// A copy takes no markers from this cluster's coordinators. The command has seen that no transaction is open.
-    package mutating func follow(_ original: Uuid, with name: String, closure id: Uuid)
+    package mutating func follow(_ original: Uuid, with name: String, closure id: Uuid, now: Timestamp)
         throws(ClusterError)
     {
-        guard let closure = image.closure, closure.id == id, closure.freezesLogs else {
+        guard let closure = image.closure, closure.id == id, closure.isClosed else {
             throw Self.overtaken
         }
         guard let topic = image.topics[name], !topic.isInternal else {
@@ -56,6 +57,7 @@ extension Draft {
         set(
             [(TopicSettings.mirrorName, "true"), (TopicSettings.originalName, "\(original)")],
             of: .topic(name))
+        noteExpiry(of: .topic(name), now: now)
     }
 
     /// Stores the answer to a closure of the peer, if the last one that this cluster has answered is still `previous`.

@@ -47,8 +47,16 @@ package struct ClusterClosure: Sendable, Equatable {
         return .config(ConfigRecord(.cluster, name: key, value: text))
     }
 
-    /// Whether the logs are kept as they are.
-    package var freezesLogs: Bool { phase == .closed || phase == .replaced }
+    /// Whether clients can write to no topic.
+    package var isClosed: Bool { phase == .closed || phase == .replaced }
+
+    /// Whether the logs of a topic are kept as they are.
+    ///
+    /// Transactions must be able to end. After a failover, the groups must be set back to where the peer has them.
+    package func freezes(_ topic: String) -> Bool {
+        phase == .closed && topic != TopicName.transactionState
+            || phase == .replaced && !TopicName.isInternal(topic)
+    }
 
     /// Whether new transactions wait until the switch has ended.
     package var holdsTransactions: Bool { phase == .draining || phase == .closed }
@@ -98,7 +106,7 @@ extension MetadataImage {
     /// Returns the closure for which groups must stay where they are in a topic; nil if they may move.
     package func closure(ofGroupsIn topic: Uuid) -> ClusterClosure? {
         guard let closure,
-            closure.freezesLogs
+            closure.isClosed
                 || closure.phase == .standby && topics[topic]?.definition.isMirror == true
         else { return nil }
         return closure

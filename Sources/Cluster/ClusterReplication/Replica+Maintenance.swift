@@ -27,9 +27,8 @@ extension Replica {
             state.openedEpoch = image.openedEpoch
             let wasPaused: Bool = state.writeAdmission == .paused
             state.closure = closure
-            // Transactions must be able to end in a closed cluster.
             state.writeAdmission =
-                closure?.freezesLogs == true && partition.topic != TopicName.transactionState
+                closure?.freezes(partition.topic) == true
                 ? .closed : WriteAdmission(configuration, of: partition.partition.rawValue, image)
             state.isShared = image.replicas.count > 1
             state.isRecovering = image.leaderRecoveryState == PartitionImage.isRecovering

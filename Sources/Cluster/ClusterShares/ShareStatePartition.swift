@@ -66,7 +66,7 @@ final class ShareStatePartition: CoordinatedPartition {
             }
             let (answer, record) = state.table.decide(call, exists: exists)
             // In a closed cluster no coordinator can store a newer state, so a read needs no record as its proof.
-            let isFinal: Bool = call.kind == .read && replica.closure?.freezesLogs == true
+            let isFinal: Bool = call.kind == .read && replica.closure?.phase == .closed
             if let record, !isFinal, let refusal = write(record, &state, now: now) {
                 return (refusal, nil)
             }

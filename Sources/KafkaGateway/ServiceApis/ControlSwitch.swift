@@ -18,7 +18,7 @@ enum ControlSwitch: Api {
     static let versions: ClosedRange<Int16> = 0...0
 
     /// The changes of so many topics fit into one batch of the metadata log.
-    private static let maxTopics: Int = 200
+    private static let maxTopics: Int = 1000
     /// A cluster's id has 22 characters unless its operator has chosen another.
     private static let maxPeerBytes: Int = 255
 
@@ -100,7 +100,7 @@ enum ControlSwitch: Api {
         case .reopen: try draft.reopen(closure: request.id)
         case .follow:
             for topic in request.topics {
-                try draft.follow(topic.originalId, with: topic.name, closure: request.id)
+                try draft.follow(topic.originalId, with: topic.name, closure: request.id, now: now)
             }
         case .decideToOpen, .decideToStay:
             try draft.decide(
@@ -155,7 +155,7 @@ enum ControlSwitch: Api {
         guard let closure = image.closure else { return }
         for topic in image.topics.all.sorted(by: { $0.name < $1.name }) {
             let isOfTransactions: Bool = topic.name == TopicName.transactionState
-            guard isOfTransactions || closure.freezesLogs else { continue }
+            guard isOfTransactions || closure.freezes(topic.name) else { continue }
             let count: Int32 = Int32(topic.partitions.count)
             let settled: [Int32] =
                 isOfTransactions

@@ -166,7 +166,7 @@ extension KafkaClient {
     /// The headers of the batches that hold the offset before each end, unless they were deleted.
     ///
     /// In the topics of `passingAbortsIn`, abort markers give way to the batch before them.
-    fileprivate func batches(
+    func batches(
         before ends: [PartitionName: Offset], passingAbortsIn topics: Set<String> = []
     ) throws(ClientError) -> [PartitionName: RecordBatchHeader] {
         var pending = ends.filter { $1 > .zero }.mapValues { $0.advanced(by: -1) }

@@ -1,4 +1,5 @@
 import Bytes
+import Configuration
 import KafkaClient
 import KafkaMessages
 
@@ -12,8 +13,8 @@ struct MirrorMark {
     /// Empty or zero if the other cluster has no topic ids, as Kafka before 2.8.
     private let originalID: String
 
-    static let flag: String = "strom.mirror"
-    static let id: String = "strom.mirror.topic.id"
+    static let flag: String = TopicSettings.mirrorName
+    static let id: String = TopicSettings.originalName
 
     /// Nil if the topic is no copy; with `broker`, as far as that one knows.
     init?(of topic: String, in target: KafkaClient, at broker: Int32? = nil) throws(ClientError) {
@@ -30,6 +31,9 @@ struct MirrorMark {
         originalID = configs.first { $0.name == Self.id }?.value ?? ""
         guard isClosed || !originalID.isEmpty else { return nil }
     }
+
+    /// The id of the original; zero if it is not known.
+    var original: Uuid { Uuid(originalID) ?? .zero }
 
     /// The settings for a new copy.
     static func configs(_ original: Uuid) -> [(key: String, value: String)] {

@@ -46,6 +46,7 @@ struct MirrorOpener {
         try confirm(copied)
         let openCount: Int = copied.count { $0.transactionStart != nil }
         guard !onlyChecking else { return openCount }
+        try noteForks(of: closed)
         try reserveProducerIDs(above: copied)
         for copy in closed {
             // In one change, so that no record gets in unchecked.
@@ -59,6 +60,33 @@ struct MirrorOpener {
         try target.reset(MirrorMark.flag, ofTopics: copies.map(\.name))
         try target.reset(MirrorMark.id, ofTopics: copies.map(\.name))
         return openCount
+    }
+
+    /// Stores where the copies end, so that their originals can later become copies in their turn.
+    private func noteForks(of copies: [Copy]) throws {
+        let level: Int16 = try target.features().level(of: SupportedFeature.clusterVersion)
+        guard level >= ClusterClosure.clusterLevel else { return }
+        let partitions: [PartitionName] = copies.flatMap(\.partitions)
+        let stable = try target.allOffsets(.end, of: partitions, isolation: .readCommitted)
+        let ends = try target.allOffsets(.end, of: partitions)
+        let forks: [SwitchedCluster.Topic] = copies.map { copy in
+            let sorted: [PartitionName] = copy.partitions.sorted()
+            return SwitchedCluster.Topic(
+                name: copy.name, originalId: copy.mark.original,
+                ends: sorted.map { ends[$0]?.rawValue ?? 0 },
+                stableEnds: sorted.map { stable[$0]?.rawValue ?? 0 })
+        }
+        do throws(ClientError) {
+            for batch in forks.batches {
+                let request: ControlSwitchRequest = .init(
+                    action: SwitchAction.noteForks.rawValue, topics: batch)
+                _ = try target.control(request, name: "the new cluster")
+            }
+        } catch {
+            guard case .refused(.clusterAuthorizationFailed, _, _) = error else { throw error }
+            Notice.print(
+                "the user lacks CLUSTER_ACTION, so the old cluster cannot be reused as a standby later")
+        }
     }
 
     /// The transactional producers, and of each partition the one with the largest id.

@@ -30,9 +30,11 @@ struct MirrorReadiness {
     private static let copying: String = "`strom mirror --until-caught-up` with the same options"
 
     /// Compares the copies with their originals; `source` is nil if the other cluster does not answer.
+    ///
+    /// While the other cluster `isMoving`, as before a switch, records and positions are not compared.
     init(
         of copies: [MirrorOpener.Copy], _ mirror: MirrorOptions, source: KafkaClient?,
-        target: KafkaClient, isForced: Bool
+        target: KafkaClient, isForced: Bool, isMoving: Bool = false
     ) throws {
         self.mirror = mirror
         self.target = target
@@ -46,13 +48,14 @@ struct MirrorReadiness {
         losses = FailoverLosses(opening: names, mirror, standby)
         if let source, !isForced, !closed.isEmpty {
             try checkTopics(names, source, standby)
-            try check(closed.flatMap(\.partitions), source, target)
+            if !isMoving { try check(closed.flatMap(\.partitions), source, target) }
         }
-        records = isForced ? [] : try comparison?.records(of: copies) ?? []
+        let standing: MirrorComparison? = isMoving ? nil : comparison
+        records = isForced ? [] : try standing?.records(of: copies) ?? []
         let validation: MirroredValidation = MirroredValidation(
             of: names, source: source, target: target, standby, isForced: isForced)
         settings = validation.settings
-        offsets = comparison?.offsets(in: closed.flatMap(\.partitions)) ?? MirrorGaps()
+        offsets = standing?.offsets(in: closed.flatMap(\.partitions)) ?? MirrorGaps()
         let compared: (others: [String], revoked: [String]?)? = source.map {
             MirroredProtections(source: $0, target: target).gaps(of: copies.map(\.name), standby)
         }
@@ -72,7 +75,7 @@ struct MirrorReadiness {
         }
         protections += validation.gaps
         protections += comparison?.settings(of: names, level: standby.level) ?? []
-        queues = comparison?.queues(of: names) ?? MirrorGaps()
+        queues = standing?.queues(of: names) ?? MirrorGaps()
         if source == nil {
             offsets.losses = losses.gaps(.offsets)
             queues.losses = losses.gaps(.queues)
@@ -104,6 +107,16 @@ struct MirrorReadiness {
     /// Refuses a failover that would give a revoked permission back, unless --accept-gaps is given.
     func checkPermissions() throws(Failure) {
         if hasClosed { try mirror.check(gaps: revoked, refused: true) }
+    }
+
+    /// Refuses a switch after which a record would be missing, or a group would stand elsewhere; no option accepts that.
+    func checkNothingIsLost() throws(Failure) {
+        let lost: [String] = records + offsets.losses + queues.losses
+        guard lost.isEmpty else { throw Failure(lost.joined(separator: "; ")) }
+        guard let ahead = (offsets.doubts + queues.doubts).first else { return }
+        throw Failure(
+            "\(ahead), so it would skip records after a switch",
+            advice: "Delete the group in the standby with `strom group delete`; the mirror then copies it anew.")
     }
 
     /// What the copies lack, under the keys of `finish --json`.

@@ -28,14 +28,6 @@ struct MirrorSession {
         try client.requireClusterVersion()
     }
 
-    /// Completes one checkpoint that begins after the call, as `--until-caught-up` does.
-    func catchUp() throws {
-        _ = try run(connections: 4, rate: nil, untilCaughtUp: true) {
-            Thread.sleep(milliseconds: $0)
-            return true
-        }
-    }
-
     /// The progress since the last call.
     func progress() -> MirrorProgress { overview.progress() }
 

@@ -74,6 +74,7 @@ final class MirroredCluster {
 
     /// Copies what has changed, and begins a checkpoint unless one is waiting; `afresh` drops that one.
     func update(afresh: Bool = false) throws {
+        try source.checkIsNoStandby(of: target)
         if afresh { pending = nil }
         began = (.now(), pending == nil ? .now() : began.checkpoint)
         let time: Timestamp = .now()

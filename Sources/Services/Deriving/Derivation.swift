@@ -29,7 +29,7 @@ struct Derivation {
 
     /// Nil unless the topic is a merged table that is no mirror, or is being rescaled; nil also in a closed cluster.
     init?(_ id: Uuid, in image: MetadataImage) {
-        guard let topic = image.topics[id], image.closure?.freezesLogs != true else { return nil }
+        guard let topic = image.topics[id], image.closure?.isClosed != true else { return nil }
         self.topic = topic
         attempt = topic.scaling?.attempt
         guard let source = attempt == nil ? image.input(of: topic.name) : topic,
