@@ -29,9 +29,13 @@ class Proxy:
         with client, suppress(OSError):
             if found := self.target():
                 with socket.create_connection(found) as server:
-                    back = in_background(self.copy, server, client)
-                    self.copy(client, server)
-                    back.join()
+                    self.connect(client, server)
+
+    def connect(self, client: socket.socket, server: socket.socket) -> None:
+        """Passes the bytes of one connection on, until it ends."""
+        back = in_background(self.copy, server, client)
+        self.copy(client, server)
+        back.join()
 
     def copy(self, source: socket.socket, sink: socket.socket) -> None:
         copy(source, sink)

@@ -44,7 +44,9 @@ extension Draft {
     /// Makes a topic of a closed cluster the copy of one that has all its records.
     ///
     /// A copy takes no markers from this cluster's coordinators. The command has seen that no transaction is open.
-    package mutating func follow(_ original: Uuid, with name: String, closure id: Uuid, now: Timestamp)
+    package mutating func follow(
+        _ original: Uuid, with name: String, closure id: Uuid, now: Timestamp
+    )
         throws(ClusterError)
     {
         guard let closure = image.closure, closure.id == id, closure.isClosed else {

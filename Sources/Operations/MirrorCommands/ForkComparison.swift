@@ -63,7 +63,8 @@ struct ForkComparison {
                 if let own = ends[name], own > end {
                     reasons.append("\(name) ends at \(own), behind its fork at \(end)")
                 } else if shared[name] != nil, !Self.areEqual(ours[name], theirs[name]) {
-                    reasons.append("the last batch of \(name) was compacted or deleted in one cluster")
+                    reasons.append(
+                        "the last batch of \(name) was compacted or deleted in one cluster")
                 }
             }
             if topic.partitions.count > fork.ends.count {
@@ -78,7 +79,8 @@ struct ForkComparison {
     }
 
     /// A batch without records proves nothing, because the mirror makes such batches up.
-    private static func areEqual(_ first: RecordBatchHeader?, _ second: RecordBatchHeader?) -> Bool {
+    private static func areEqual(_ first: RecordBatchHeader?, _ second: RecordBatchHeader?) -> Bool
+    {
         guard let first, let second else { return false }
         return first.recordCount > 0 && first.baseOffset == second.baseOffset
             && first.checksum == second.checksum
@@ -91,7 +93,8 @@ struct ForkComparison {
         return verdicts.map { verdict in
             var verdict: Verdict = verdict
             if verdict.difference == nil, differing.contains(verdict.topic.writtenName) {
-                verdict.difference = verdict.topic.isMerged ? "its input differs" : "its table differs"
+                verdict.difference =
+                    verdict.topic.isMerged ? "its input differs" : "its table differs"
             }
             return verdict
         }

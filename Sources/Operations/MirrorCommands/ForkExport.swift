@@ -23,7 +23,8 @@ struct ForkExport {
     /// Exports a topic, and returns the number of its records, with their file if there are any.
     func export(_ verdict: ForkComparison.Verdict) throws -> (count: Int, path: String?) {
         // A file of an earlier run stays, because retention may have taken records since.
-        guard let folder, case let path = "\(folder)/\(verdict.name).jsonl", !FileSystem.exists(path)
+        guard let folder, case let path = "\(folder)/\(verdict.name).jsonl",
+            !FileSystem.exists(path)
         else {
             var count: Int = 0
             try forEachRecord(of: verdict) { _ in count += 1 }
@@ -49,7 +50,8 @@ struct ForkExport {
         -> Int
     {
         try FileSystem.makeDurableDirectories(folder)
-        let file: FileDescriptor = try .open(path, [.write, .create, .truncate], permissions: 0o600)
+        let file: FileDescriptor = try .open(
+            path, [.write, .create, .truncate], permissions: 0o600)
         var buffer: [UInt8] = []
         var count: Int = 0
         try forEachRecord(of: verdict) { record in
@@ -76,7 +78,9 @@ struct ForkExport {
             let fork: (stable: Offset, end: Offset) = verdict.forks[name.index] ?? (.zero, .zero)
             var torn: ArraySlice<Range<Offset>> = try unendedBatches(
                 of: name, from: max(start, fork.stable), to: min(end, fork.end))[...]
-            try scan(name, from: torn.first?.lowerBound ?? max(start, fork.end), to: end, .readCommitted) {
+            try scan(
+                name, from: torn.first?.lowerBound ?? max(start, fork.end), to: end, .readCommitted
+            ) {
                 fetched, range in
                 var records: [PrintedRecord] = []
                 _ = try fetched.forEachRecord(in: range, admits: { _ in true }) { place, record in
@@ -102,7 +106,8 @@ struct ForkExport {
                 if header.isControl {
                     open[header.producerID] = nil
                 } else {
-                    open[header.producerID, default: []].append(header.baseOffset..<header.nextOffset)
+                    open[header.producerID, default: []].append(
+                        header.baseOffset..<header.nextOffset)
                 }
             }
         }
@@ -122,7 +127,8 @@ struct ForkExport {
                 maxBytes: Int32(Self.bufferBytes), isolation: isolation)
             guard !fetched.isEmpty else {
                 try wait.pause(
-                    for: "the record at offset \(next) of \(name)", advice: "Run this command again.")
+                    for: "the record at offset \(next) of \(name)",
+                    advice: "Run this command again.")
                 continue
             }
             let reached: Offset = min(end, try fetched.extent(before: end).offsets.upperBound)

@@ -11,5 +11,6 @@ struct Mirror: ParsableCommand {
               strom mirror finish --from kafka:9092
               strom mirror switch --from primary:9092 -b standby:9092
             """,
-        subcommands: [MirrorRun.self, MirrorFinish.self, MirrorSwitch.self, MirrorReuse.self], defaultSubcommand: MirrorRun.self)
+        subcommands: [MirrorRun.self, MirrorFinish.self, MirrorSwitch.self, MirrorReuse.self],
+        defaultSubcommand: MirrorRun.self)
 }

@@ -85,7 +85,8 @@ struct MirrorOpener {
         } catch {
             guard case .refused(.clusterAuthorizationFailed, _, _) = error else { throw error }
             Notice.print(
-                "the user lacks CLUSTER_ACTION, so the old cluster cannot be reused as a standby later")
+                "the user lacks CLUSTER_ACTION, so the old cluster cannot be reused as a standby later"
+            )
         }
     }
 

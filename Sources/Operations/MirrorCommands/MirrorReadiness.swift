@@ -116,7 +116,9 @@ struct MirrorReadiness {
         guard let ahead = (offsets.doubts + queues.doubts).first else { return }
         throw Failure(
             "\(ahead), so it would skip records after a switch",
-            advice: "Delete the group in the standby with `strom group delete`; the mirror then copies it anew.")
+            advice:
+                "Delete the group in the standby with `strom group delete`; the mirror then copies it anew."
+        )
     }
 
     /// What the copies lack, under the keys of `finish --json`.

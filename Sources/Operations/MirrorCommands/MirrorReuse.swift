@@ -49,7 +49,8 @@ struct MirrorReuse: ParsableCommand {
 
     func run() throws {
         if !dryRun.isOn { try options.announceCluster() }
-        let access: ClusterAccess = try mirror.source(timeoutMs: Int32(options.timeout.milliseconds))
+        let access: ClusterAccess = try mirror.source(
+            timeoutMs: Int32(options.timeout.milliseconds))
         let (new, old): (SwitchedCluster, SwitchedCluster) = try SwitchedCluster.pair(
             (try access.connected(), "the new primary"), (try options.client(), "the old primary"))
         let closure: ClusterClosure? = try old.closure()
@@ -67,7 +68,8 @@ struct MirrorReuse: ParsableCommand {
             old: old.client, new: new.client, originals: originals.topics, forks: forks
         ).verdicts(on: names.filter { present.copies[$0] == nil }.compactMap { present.topics[$0] })
         let exporter: ForkExport = ForkExport(
-            client: old.client, timeoutMs: options.timeout.milliseconds, folder: dryRun.isOn ? nil : "\(export)/failover-\(id)")
+            client: old.client, timeoutMs: options.timeout.milliseconds,
+            folder: dryRun.isOn ? nil : "\(export)/failover-\(id)")
         let differing: [Differing] = try verdicts.filter { $0.difference != nil }.map {
             // The rows of a merged table come from the changes in its input.
             let (count, path) = $0.topic.isMerged ? (0, nil) : try exporter.export($0)
@@ -83,12 +85,14 @@ struct MirrorReuse: ParsableCommand {
             throw Failure(
                 "the old primary stays closed, because \(Count.of(differing.count, "topic")) cannot become a copy",
                 advice:
-                    "Add --delete-differing to have them copied anew, or leave them out with --exclude.")
+                    "Add --delete-differing to have them copied anew, or leave them out with --exclude."
+            )
         }
         for topic in differing.map(\.verdict.topic) where !topic.isMergeInput {
             try old.client.deleteTopic(topic.name ?? "", id: topic.topicId)
         }
-        try ReusedGroups(old: old.client, new: new.client, topics: Set(kept)).setBack(timeoutMs: options.timeout.milliseconds)
+        try ReusedGroups(old: old.client, new: new.client, topics: Set(kept)).setBack(
+            timeoutMs: options.timeout.milliseconds)
         try old.standBy(for: new.client, closure: id)
         try report("reused", kept, differing)
     }
@@ -98,13 +102,16 @@ struct MirrorReuse: ParsableCommand {
         from old: SwitchedCluster, to new: StandbyState, _ forks: [String: SwitchedCluster.Fork]
     ) throws {
         let earlier: Int64 = try old.forks(of: new.topics).values.map(\.timeMs).max() ?? .min
-        guard forks.values.contains(where: { $0.timeMs > earlier && new.copies[$0.name] == nil }) else {
+        guard forks.values.contains(where: { $0.timeMs > earlier && new.copies[$0.name] == nil })
+        else {
             throw Failure(
                 "the cluster of --from knows of no failover from that of --bootstrap",
                 advice: "--from names the new primary, and --bootstrap the old one. "
                     + "A failover before `strom cluster upgrade` is not remembered.")
         }
-        if let name = try old.topics().keys.filter({ mirror.includes($0) && new.copies[$0] != nil }).min() {
+        if let name = try old.topics().keys.filter({ mirror.includes($0) && new.copies[$0] != nil })
+            .min()
+        {
             throw Failure(
                 "topic \(name) is still a copy in the cluster of --from",
                 advice: "Open it there with strom mirror finish, or add --exclude \(name).")
@@ -118,7 +125,8 @@ struct MirrorReuse: ParsableCommand {
         while true {
             let found: SwitchedCluster.Obstacles = try old.obstacles(to: id, in: .replaced)
             if found.isKnown, found.partitions.isEmpty { return }
-            for open in found.transactions where !open.isPrepared && aborted.insert(open.id).inserted {
+            for open in found.transactions
+            where !open.isPrepared && aborted.insert(open.id).inserted {
                 try old.client.fence(transactionalID: open.id)
             }
             try wait.pause(
@@ -149,7 +157,8 @@ struct MirrorReuse: ParsableCommand {
             let exported: String =
                 count == 0 && path == nil
                 ? "no record is lost"
-                : "\(Count.of(count, "record")) \(dryRun.words("exported"))" + (path.map { " to \($0)" } ?? "")
+                : "\(Count.of(count, "record")) \(dryRun.words("exported"))"
+                    + (path.map { " to \($0)" } ?? "")
             lines.append(
                 "\(verdict.name): \(verdict.difference ?? ""); \(exported)"
                     + (deleteDiffering ? "; \(dryRun.words("deleted"))" : ""))

@@ -60,7 +60,8 @@ struct MirrorSwitch: ParsableCommand {
     func validate() throws {
         guard cancel || !force else {
             throw ValidationError(
-                "--force needs --cancel. If the primary is lost, run `strom mirror finish --force`.")
+                "--force needs --cancel. If the primary is lost, run `strom mirror finish --force`."
+            )
         }
     }
 
@@ -69,7 +70,9 @@ struct MirrorSwitch: ParsableCommand {
         var steps: Switchover = try Switchover(mirror, options)
         guard !cancel else {
             try steps.checkCancelling()
-            guard steps.stage != .notBegun else { return try report("unchanged", ["no switch is under way"]) }
+            guard steps.stage != .notBegun else {
+                return try report("unchanged", ["no switch is under way"])
+            }
             try dryRun.perform { try steps.cancel() }
             return try reportCancelling()
         }
@@ -87,7 +90,9 @@ struct MirrorSwitch: ParsableCommand {
             steps = try Switchover(mirror, options)
         }
         let topics: [String] = try steps.run(drainMs: drainTimeout?.milliseconds ?? Self.drainMs)
-        if steps.pausedMs > 0, !options.json { Notice.print("writes have paused for \(steps.pausedMs) ms") }
+        if steps.pausedMs > 0, !options.json {
+            Notice.print("writes have paused for \(steps.pausedMs) ms")
+        }
         try report(
             "switched",
             ["\(Count.of(topics.count, "topic")) can be written to in the new primary"]
@@ -97,7 +102,8 @@ struct MirrorSwitch: ParsableCommand {
 
     /// Opens the primary although its standby may be lost.
     private func reopenAlone() throws {
-        let access: ClusterAccess = try mirror.source(timeoutMs: Int32(options.timeout.milliseconds))
+        let access: ClusterAccess = try mirror.source(
+            timeoutMs: Int32(options.timeout.milliseconds))
         let primary: SwitchedCluster = .alone(try access.connected(), name: "the primary")
         guard let closure = try primary.take(.confirm).closure else {
             return try report("unchanged", ["no switch is under way"])
@@ -129,7 +135,9 @@ struct MirrorSwitch: ParsableCommand {
         ]
     }
 
-    private func report(_ state: String, _ lines: [String], topics: [String] = [], pausedMs: Int64 = 0)
+    private func report(
+        _ state: String, _ lines: [String], topics: [String] = [], pausedMs: Int64 = 0
+    )
         throws
     {
         guard options.json else { return try Output.print(lines) }

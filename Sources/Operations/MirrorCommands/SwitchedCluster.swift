@@ -23,7 +23,9 @@ struct SwitchedCluster {
         /// Names them for a message.
         var words: String {
             guard transactions.isEmpty else {
-                let ids: [String] = transactions.map { $0.id + ($0.isPrepared ? " (prepared)" : "") }
+                let ids: [String] = transactions.map {
+                    $0.id + ($0.isPrepared ? " (prepared)" : "")
+                }
                 return "the transaction of " + ids.sorted().prefix(10).joined(separator: ", ")
             }
             return partitions.first.map { "partition \($0)" } ?? "the brokers"
@@ -174,7 +176,10 @@ extension KafkaClient {
         {
             try client.ask(ControlSwitchRequest(action: SwitchAction.describe.rawValue, peer: peer))
         }
-        guard try retrying({ () throws(ClientError) in try connection().offers(ControlSwitchRequest.self) }),
+        guard
+            try retrying({ () throws(ClientError) in
+                try connection().offers(ControlSwitchRequest.self)
+            }),
             let closure = try describe(self, peer: "").closure,
             closure.peer == (try target.clusterID())
         else { return }

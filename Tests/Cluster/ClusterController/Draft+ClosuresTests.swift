@@ -53,13 +53,17 @@ import Testing
         #expect(try !decide(first, opens: !opens, after: first))
     }
 
-    @Test func `a paused command cannot open for a closure that was cancelled before a later one`() throws {
+    @Test func `a paused command cannot open for a closure that was cancelled before a later one`()
+        throws
+    {
         #expect(try decide(first, opens: false, after: .zero))
         #expect(try decide(second, opens: false, after: first))
         #expect(try !decide(first, opens: true, after: .zero))
     }
 
-    @Test func `a topic becomes a copy only while the cluster is closed, and loses its fork`() throws {
+    @Test func `a topic becomes a copy only while the cluster is closed, and loses its fork`()
+        throws
+    {
         func follow() throws -> Bool {
             try isTaken { try $0.follow(second, with: "t", closure: first, now: world.now) }
         }
@@ -68,7 +72,8 @@ import Testing
         #expect(try advance(first, to: .closed))
         #expect(try follow())
         let fork = try #require(
-            TopicFork(original: second, ends: Array(0..<1200), stableEnds: Array(1..<1201), timeMs: 5))
+            TopicFork(
+                original: second, ends: Array(0..<1200), stableEnds: Array(1..<1201), timeMs: 5))
         #expect(try isTaken { $0.note(fork, of: "t") })
         #expect(TopicFork(of: "t", in: world.image) == fork)
         #expect(try follow())
