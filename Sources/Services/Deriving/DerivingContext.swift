@@ -15,6 +15,8 @@ final class DerivingContext: Sendable {
     let log: Log
     let memory: ServiceAccount
     let alerts: NodeAlerts
+    /// The last round of periodic tasks, which has read the clocks.
+    let round: Lock<SchedulerRound?> = Lock(nil)
     private let ledger: MemoryLedger
     private let figures: Lock<Figures> = Lock(Figures())
 
@@ -28,6 +30,14 @@ final class DerivingContext: Sendable {
 
     /// Whether the merged tables together keep too many recent rows.
     var isShortOfMemory: Bool { memory.byteCount > ledger.ceiling / 8 }
+
+    /// The wall clock, to the millisecond; ``BrokerCore/wallTime`` is as old as the last round, which a pause can delay.
+    func wallTimeMs(on broker: BrokerCore) -> Int64 {
+        round.withLock { $0 }.map {
+            $0.wallTime.rawValue + broker.clock().milliseconds(since: $0.now)
+        }
+            ?? broker.wallTime.rawValue
+    }
 
     /// Does the controller's periodic work.
     func proceed(on broker: BrokerCore) {

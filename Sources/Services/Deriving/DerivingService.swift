@@ -121,7 +121,8 @@ package final class DerivingService: Service {
 
     package func tasks(of broker: BrokerCore) -> [PeriodicTask] {
         [
-            PeriodicTask { [self] _ in
+            PeriodicTask { [self] round in
+                context.round.withLock { $0 = round }
                 guard !broker.image.awaitsUpgrade else { return }
                 followSources(on: broker)
                 context.proceed(on: broker)

@@ -161,7 +161,7 @@ final class SourceFollower {
                 table.definition.expiresRows
                 ? log.expiry ?? ExpiryScan(after: log) : nil
             turns[place].expired = try await log.expiry?.step(
-                in: log, turns[place].partition, of: table, runner)
+                in: log, turns[place].partition, of: table, by: context, runner)
             if turns[place].expired != nil { return }
         }
     }

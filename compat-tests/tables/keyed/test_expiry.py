@@ -1,10 +1,14 @@
 """Rows of a merged table that expire by `strom.merge.expiry.ms`."""
 
 import json
+import os
 import re
 import shutil
 import signal
+import subprocess
 import time
+from pathlib import Path
+from unittest.mock import patch
 
 import pyarrow
 import pytest
@@ -54,7 +58,6 @@ def pass_expiry(api, milliseconds=1000):
     deleted_at(api, name, "k")
 
 
-@pytest.mark.smoke
 def test_every_reader_follows_an_expiry(api):
     table = Topic(api, "sessions", {"id": "long", "n": "long"}, "strom.merge=last", "strom.changes=true", "strom.lake=iceberg", key=["id"])
 
@@ -74,6 +77,7 @@ def test_every_reader_follows_an_expiry(api):
         assert re.search(r"^strom_merge_expired_rows_total [1-9]", answer.read().decode(), re.M)
 
 
+@pytest.mark.smoke
 def test_only_the_brokers_clock_counts(api):
     create(api, "times", 1, "strom.merge=last", f"{NAME}=1500")
     pass_expiry(api, 1500)
@@ -162,6 +166,7 @@ def test_a_replaced_table_keeps_its_expiry(api):
     assert rows(api, "replaced", "id")[0] == [(2,)] and api.get("/topics/replaced/table")["retention"]["ms"] == DAY
 
 
+@pytest.mark.release
 def test_a_mirror_copies_expiries_and_makes_its_own_only_when_it_is_finished():
     with served() as source, served() as target:
         for name in "moved", "lifted":
@@ -185,6 +190,7 @@ def test_a_mirror_copies_expiries_and_makes_its_own_only_when_it_is_finished():
         assert deleted_at(target, "moved", "second") >= began + 1500
 
 
+@pytest.mark.release
 def test_a_restored_table_waits_for_the_lost_changes(tmp_path):
     with Broker(SERVED) as broker:
         create(api := Api(broker), "sums", 1, SUMS, f"{NAME}={DAY}")
@@ -197,6 +203,22 @@ def test_a_restored_table_waits_for_the_lost_changes(tmp_path):
         began = now()
         until(lambda: "1 partition resumed" in run(broker, "topic", "resume", "sums").stdout, "the resumption")
         assert deleted_at(api, "sums", "k") >= began + 1500
+
+
+def test_a_clock_that_jumps_ahead_deletes_nothing(tmp_path):
+    ahead = tmp_path / "ahead.so"
+    subprocess.run(["cc", "-shared", "-fPIC", f"-DSECONDS={400 * 86400}", "-o", ahead, Path(__file__).with_name("ahead.c")], check=True)
+    with Broker(SERVED) as broker:
+        create(api := Api(broker), "kept", 1, "strom.merge=last", f"{NAME}={DAY}")
+        send(api, "kept", ("k", {}))
+        broker.end()
+        with patch.dict(os.environ, LD_PRELOAD=str(ahead)):
+            api = Api(broker.start())
+        send(api, "kept", ("new", {}))
+        assert int(dict(stored(api, "kept")[-1][4])["strom.changed"]) > now() + 399 * DAY
+        began = time.monotonic()
+        until(lambda: keys(api, "kept") != ["k", "new"] or time.monotonic() > began + 2, "several rounds of the scan")
+        assert keys(api, "kept") == ["k", "new"]
 
 
 def test_a_diskless_table_expires_its_rows_after_a_kill_and_a_lost_index(tmp_path):

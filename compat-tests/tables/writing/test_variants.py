@@ -53,7 +53,7 @@ def url(api):
 def test_every_primitive_type_is_json_and_an_export_can_be_loaded_again(api):
     declare(api, "types")
     insert(api, "types", [parts(bytes([kind << 2]) + data) for kind, data, _ in PRIMITIVES] + DOCUMENTS + [None])
-    wanted = [text for *_, text in PRIMITIVES] + [json.dumps(each, ensure_ascii=False, separators=(",", ":")) for each in DOCUMENTS] + [None]
+    wanted = [text for *_, text in PRIMITIVES] + [json.dumps(each, ensure_ascii=False, separators=(",", ":"), sort_keys=True) for each in DOCUMENTS] + [None]
     assert texts(api, "types") == wanted == package.sql(url(api), "SELECT v FROM types")["v"].to_pylist()
     assert ["v", "variant"] in [line.split() for line in strom(api.broker, "table", "describe", "types").splitlines()]
     lines = strom(api.broker, "table", "read", "types", "--json").splitlines()

@@ -35,7 +35,7 @@ package struct SchedulerRound: Sendable {
     /// The time by which the age of things is measured (``RetentionClock``).
     package internal(set) var trustedTime: Timestamp
     /// Whether timestamps that the broker has assigned are reliable for expiry (``RetentionClock/hasCaughtUp``).
-    let trustsStamps: Bool
+    package let trustsStamps: Bool
     /// Whether the whole process stood still before this round.
     let hasPaused: Bool
 }

@@ -189,7 +189,8 @@ final class ChangeMerger {
             batches.next == page.log.end && merged.changeCount == 0, "a page is merged twice")
         let needsOldRows: Bool = rule.needsOldRows || page.log.expectsExpiry
         let changeTime: ChangeTime? =
-            rule.table.expiresRows ? ChangeTime(milliseconds: runner.broker.wallTime.rawValue) : nil
+            rule.table.expiresRows
+            ? ChangeTime(milliseconds: context.wallTimeMs(on: runner.broker)) : nil
         if !needsOldRows { merged.rows = nil }
         var lacksSchema: Bool = false
         let next: Offset = try page.read { record, header, offset in

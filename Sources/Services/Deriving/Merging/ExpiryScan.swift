@@ -18,7 +18,8 @@ import Telemetry
 /// that are due, it reports those that the index knows as current, and the input's leader writes their tombstones.
 ///
 /// Each row before ``next`` has been replaced or deleted, or is ``postponed``. A tombstone that comes twice or too late is
-/// harmless (``ExpiryTombstone``), so nothing is stored, and a new leader begins at the start.
+/// harmless (``ExpiryTombstone``), so nothing is stored, and a new leader begins at the start. Ages are measured by the
+/// clock that retention trusts, so one that jumps ahead does not empty the table.
 final class ExpiryScan {
     typealias Row = ReadSourceRequest.Partitions.Expired
 
@@ -50,6 +51,8 @@ final class ExpiryScan {
     private static let tombstoneBytes: Int = 128
     /// Rows that fall due within this time are deleted together, and a failed step is repeated after it.
     private static let pauseMs: Int64 = 1000
+    /// The start of an expiry is noted by a clock that is read only a few times a second.
+    private static let graceMs: Int64 = 250
     /// A time that is further ahead comes from a wrong clock, and must not hold up the rows behind it.
     private static let maxSkewMs: Int64 = 60_000
 
@@ -58,7 +61,7 @@ final class ExpiryScan {
     /// Takes a step if one is due, and returns the rows to delete; nil if it has read nothing.
     func step(
         in log: DerivedLog, _ partition: Derivation.Partition, of table: TopicImage,
-        _ runner: ServiceRunner
+        by context: DerivingContext, _ runner: ServiceRunner
     ) async throws -> [Row]? {
         if let tombstones {
             let isKept: Bool = tombstones.epoch == partition.source.leaderEpoch
@@ -66,10 +69,11 @@ final class ExpiryScan {
             if isKept { next = reportedEnd }
             self.tombstones = nil
         }
-        let nowMs: Int64 = runner.broker.wallTime.rawValue
         guard let expiryMs = table.definition.mergeOptions.expiryMs,
             let startMs = table.definition.state.expiryStartMs,
-            case let limitMs = nowMs - expiryMs, max(startMs, untimedMs) <= limitMs,
+            let round = context.round.withLock({ $0 }), round.trustsStamps,
+            case let limitMs = max(round.trustedTime.rawValue - Self.graceMs, 0) - expiryMs,
+            max(startMs, untimedMs) <= limitMs,
             pausedUntil ?? runner.now <= runner.now
         else { return nil }
         if let postponed, postponed.changedMs <= limitMs {
@@ -78,7 +82,8 @@ final class ExpiryScan {
         guard changedMs <= limitMs, next < log.committedEnd else { return nil }
         pausedUntil = runner.now.advanced(byMilliseconds: Self.pauseMs)
         do {
-            var page: Page = try read(log, dueUpTo: limitMs, nowMs: nowMs)
+            var page: Page = try read(
+                log, dueUpTo: limitMs, nowMs: context.wallTimeMs(on: runner.broker))
             try await keepCurrentRows(of: &page, in: log, partition.index, of: table, runner)
             problem = nil
             if page.next > next, !page.isLast { pausedUntil = nil }
