@@ -183,7 +183,7 @@ let table: [Row] = [
     .tests("LogTierTests", in: "LogEngine/LogTier", imports: "Bytes Syscalls Configuration KafkaProtocol ObjectStorage LogEngine LogTier SimulationCore StorageSimulation LogFixtures"),
     .tests("AdministrationTests", in: "Operations/Administration", imports: "Administration ClusterMetadata LogEngine KafkaClient KafkaMessages KafkaProtocol Syscalls Encoding Bytes UserInput"),
     .tests("CommandsTests", in: "Operations", imports: "Commands AdminCommands RecordText Administration ClusterMetadata LogEngine KafkaClient KafkaMessages KafkaProtocol Configuration Security Syscalls Encoding Bytes RecordScanning UserInput"),
-    .tests("MirrorCommandsTests", in: "Operations/MirrorCommands", imports: "MirrorCommands KafkaClient KafkaMessages KafkaProtocol Security Encoding Bytes"),
+    .tests("MirrorCommandsTests", in: "Operations/MirrorCommands", imports: "MirrorCommands KafkaClient KafkaMessages KafkaProtocol Security Encoding Bytes Syscalls"),
     .tests("KafkaClientTests", in: "Protocol/KafkaClient", imports: "KafkaClient KafkaMessages KafkaProtocol Syscalls Bytes"),
     .tests("KafkaMessagesTests", in: "Protocol/KafkaMessages", without: "Golden", imports: "KafkaMessages Bytes MessageCompiler"),
     .tests("KafkaProtocolTests", in: "Protocol/KafkaProtocol", without: "Fixtures", imports: "KafkaProtocol Bytes"),

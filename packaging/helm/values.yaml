@@ -94,6 +94,7 @@ mirror:
   exclude: []
   secretName: "" # a Secret with client.properties for that cluster; its files are in /secrets/mirror
   acceptGaps: false # also copy topics that this cluster protects less than that one, or whose copies lack records
+  delayDeletions: "" # such as 6h: how long the copies keep records that the other cluster has deleted
 
 # Copies lake tables to Lance data sets in buckets. It needs catalog and api in http.services.
 lance:

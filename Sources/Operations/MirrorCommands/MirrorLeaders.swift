@@ -48,6 +48,7 @@ final class MirrorLeaders {
         var random = SystemRandomNumberGenerator()
         request.id = .random(using: &random)
         request.connections = Int32(connections)
+        request.deletionDelayMs = overview.deletionDelayMs
         request.leaseMs = max(source.timeoutMs, 10_000)
     }
 

@@ -16,7 +16,13 @@ final class MirrorOverview: Sendable {
     typealias Topic = DescribeProducersRequest.Mirror.Topics
     typealias Report = DescribeProducersResponse.Mirror
 
+    /// How much later than their originals the copies delete records.
+    let deletionDelayMs: Int64
     private let state = Lock(State())
+
+    init(deletionDelayMs: Int64 = 0) {
+        self.deletionDelayMs = deletionDelayMs
+    }
 
     private struct State {
         var topics: [Topic] = []

@@ -23,8 +23,8 @@ struct MirrorRun: ParsableCommand {
 
             The brokers fetch the records themselves, so they must reach the other
             cluster. It can be stopped at any time, and goes on where it was. If the
-            other cluster has meanwhile purged a deletion or the end of a transaction
-            that a copy needs, that partition stops with an error.
+            other cluster has meanwhile compacted away a tombstone or the end of a
+            transaction that a copy needs, that partition stops with an error.
 
             It makes no copy that this cluster would protect less than the other one
             does, or that would lack records, unless you add --accept-gaps. Copies that
@@ -46,6 +46,13 @@ struct MirrorRun: ParsableCommand {
     @Option(help: "How many connections each broker opens to a broker of the other cluster.")
     var connections = 4
 
+    @Option(
+        help: ArgumentHelp(
+            "Keep records so long after the other cluster has deleted them or shortened their retention, such as 6h.",
+            valueName: "duration"),
+        transform: LengthOfTime.inSeconds)
+    var delayDeletions: LengthOfTime?
+
     @Flag(help: "End when everything is copied.")
     var untilCaughtUp = false
 
@@ -64,7 +71,8 @@ struct MirrorRun: ParsableCommand {
     func run() throws {
         let source = try mirror.source(timeoutMs: Int32(options.timeout.milliseconds))
         let signals = try Signals()
-        let session: MirrorSession = try MirrorSession(mirror, from: source, to: options)
+        let session: MirrorSession = try MirrorSession(
+            mirror, from: source, to: options, deletionDelayMs: delayDeletions?.milliseconds ?? 0)
         guard !dryRun.isOn else {
             return try preview(from: source.connected(), to: options.client())
         }

@@ -10,13 +10,17 @@ struct MirrorSession {
     private let options: MirrorOptions
     private let source: ClusterAccess
     private let target: ClusterAccess
-    private let overview: MirrorOverview = MirrorOverview()
+    private let overview: MirrorOverview
     private let follower: MirroredCluster
     /// The follower's client of the other cluster.
     private let origin: KafkaClient
 
     /// Connects to both clusters, and changes nothing.
-    init(_ options: MirrorOptions, from source: ClusterAccess, to target: ClientOptions) throws {
+    init(
+        _ options: MirrorOptions, from source: ClusterAccess, to target: ClientOptions,
+        deletionDelayMs: Int64 = 0
+    ) throws {
+        overview = MirrorOverview(deletionDelayMs: deletionDelayMs)
         self.options = options
         self.source = source
         self.target = try target.access()
@@ -26,6 +30,15 @@ struct MirrorSession {
         // Some logins cannot be passed to the brokers; this fails for them before any topic is created.
         _ = try source.forBrokers()
         try client.requireClusterVersion()
+        // An older broker would delete at once.
+        if deletionDelayMs > 0,
+            try client.features().level(of: SupportedFeature.clusterVersion)
+                < DeletionDelay.clusterLevel
+        {
+            throw Failure(
+                "--delay-deletions needs a newer \(SupportedFeature.clusterVersion)",
+                advice: "Run `strom cluster upgrade` when all nodes have this version.")
+        }
     }
 
     /// The progress since the last call.

@@ -45,7 +45,7 @@ final class MirroredCluster {
         self.source = source
         self.target = target
         self.overview = overview
-        topics = MirroredTopics(from: source, to: target)
+        topics = MirroredTopics(from: source, to: target, deletionDelayMs: overview.deletionDelayMs)
         protections = MirroredProtections(source: source, target: target)
         groups = MirroredGroups(
             from: source, to: target, overview: overview, includes: options.includes)

@@ -121,7 +121,7 @@ struct MirroredSettings {
 
 extension MirroredSettings.Config {
     /// Whether a user has set it on the topic (KIP-226).
-    fileprivate var isOwn: Bool { configSource == ConfigSource.topic.rawValue }
+    var isOwn: Bool { configSource == ConfigSource.topic.rawValue }
 }
 
 extension KafkaClient {

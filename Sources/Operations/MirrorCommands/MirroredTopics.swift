@@ -28,13 +28,15 @@ struct MirroredTopics {
     private var tableGaps: [String: [String]] = [:]
     /// When the settings of a topic were compared last.
     private var compared: [String: Instant] = [:]
+    private var delay: DeletionDelay
 
     /// The interval between comparisons of a topic's settings, which have some kilobytes in each cluster.
     private static let compareMs: Int64 = 60_000
 
-    init(from source: KafkaClient, to target: KafkaClient) {
+    init(from source: KafkaClient, to target: KafkaClient, deletionDelayMs: Int64 = 0) {
         self.source = source
         self.target = target
+        delay = DeletionDelay(milliseconds: deletionDelayMs)
     }
 
     /// A sentence for each way in which a copy's settings or partitions could not follow its original.
@@ -79,6 +81,7 @@ struct MirroredTopics {
         var next: MirroredTopics = self
         defer {
             (differences, tableGaps, compared) = (next.differences, next.tableGaps, next.compared)
+            delay = next.delay
         }
         let copies: [MirrorOverview.Topic] = try next.compare(
             options, standby, origin, notify, risks)
@@ -124,7 +127,7 @@ struct MirroredTopics {
                 if let obstacle = try obstacle(
                     to: topic, copy: present[name], options, standby, origin)
                 {
-                    leaveOut(name, obstacle, notify)
+                    leaveOut(name, try deleteIfReset(present[name], obstacle), notify)
                     continue
                 }
                 let own: [String] =
@@ -164,6 +167,23 @@ struct MirroredTopics {
         let names: Set<String> = Set(copies.map(\.name))
         differences = differences.filter { names.contains($0.key) }
         return copies
+    }
+
+    /// Deletes the copy of a topic that a reset of its application has replaced; the next update makes it anew.
+    private mutating func deleteIfReset(
+        _ copy: MetadataResponse.Topics?, _ finding: MirrorCheckpoints.Finding
+    ) throws(ClientError) -> MirrorCheckpoints.Finding {
+        guard finding.state == .replaced, let copy, let name = copy.name,
+            try StreamsTopics.has(name, in: source)
+        else { return finding }
+        let reset: String = "topic \(name) was created again by Kafka Streams, and is copied anew"
+        guard delay.hold(["\(copy.topicId)"], of: name).isEmpty else {
+            return (.replaced, finding.copy, reset + " after --delay-deletions")
+        }
+        try MirrorSide.new.needing("DELETE on topic \(name)") { () throws(ClientError) in
+            try target.deleteTopic(name, id: copy.topicId)
+        }
+        return (.replaced, finding.copy, reset)
     }
 
     private mutating func leaveOut(
@@ -354,11 +374,13 @@ struct MirroredTopics {
         let now = Instant.now()
         let settings = MirroredSettings(
             try read.originals.of(name), of: name, level: read.standby.level, notify)
+        let present: [MirroredSettings.Config] = try read.copies.of(name)
+        let changes: [DeletionDelay.Change] = delay.due(
+            settings.changes(from: present), of: name, with: present, notify)
         // ALTER_CONFIGS implies DESCRIBE_CONFIGS, so only that right is named.
         differences[name] = try MirrorSide.new.needing("ALTER_CONFIGS on topic \(name)") {
             () throws(ClientError) in
-            try target.changeWhereValid(
-                .topic(name), settings.changes(from: try read.copies.of(name)))
+            try target.changeWhereValid(.topic(name), changes)
         }
         if settings.minInSyncReplicas > 1,
             try target.topic(name).partitions.contains(where: {
@@ -369,7 +391,7 @@ struct MirroredTopics {
                 "topic \(name) has min.insync.replicas=\(settings.minInSyncReplicas), and its copy has fewer replicas; "
                     + "`strom topic reassign \(name) --replicas N` adds some")
         }
-        compared[name] = now
+        compared[name] = delay.knows(name) ? nil : now
     }
 }
 

@@ -30,7 +30,7 @@ struct GapCheck {
     let start: Offset
     let memory: ServiceAccount
     /// Is told the size of each page of the source, and waits for the rate; false ends the check.
-    let proceed: (Int) -> Bool
+    var proceed: (Int) -> Bool
 
     /// What the check has found.
     enum Verdict {

@@ -69,7 +69,13 @@ extension MirrorCopier {
             return nil
         }
         var spared: Set<ProducerID> = []
-        try check.forEachHeader(in: rest) { header in
+        // The search may be repeated for long, so it does not count as progress.
+        var search: GapCheck = check
+        search.proceed = { [self] byteCount in
+            job.throttle.take(byteCount)
+            return awaitRate(after: 0)
+        }
+        try search.forEachHeader(in: rest) { header in
             // A marker that was purged ends nothing.
             if open.contains(header.producerID), !header.isControl || header.recordCount > 0 {
                 spared.insert(header.producerID)

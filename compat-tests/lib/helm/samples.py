@@ -25,7 +25,7 @@ EVERYTHING = {
     "image": {"digest": "sha256:" + "0" * 64, "pullSecrets": ["1"]},
     "racks": {"enabled": True}, "tls": ISSUED, "auth": AUTH, "serviceMonitor": {"enabled": True, "secretName": "17"},
     "dashboard": {"enabled": True},
-    "mirror": {"from": "old.test:9092", "topics": ["10"], "exclude": ["11"], "acceptGaps": True, "secretName": "12"},
+    "mirror": {"from": "old.test:9092", "topics": ["10"], "exclude": ["11"], "acceptGaps": True, "delayDeletions": "6h", "secretName": "12"},
     "external": {
         "enabled": True, "domain": "kafka.test", "sourceRanges": ["192.0.2.0/24"], "annotations": {"a": "1"},
         "perBroker": FIXED,

@@ -63,8 +63,27 @@ def write(cluster, count):
         producer.flush()
 
 
-def edges(cluster, topic="t"):
-    with Consumer({"bootstrap.servers": cluster, "group.id": "reader"}) as consumer:
+def put(broker, key, value, producer=None):
+    producer = producer or Producer({"bootstrap.servers": broker.bootstrap})
+    producer.produce("t", value, key=key)
+    assert producer.flush(30) == 0
+
+
+def begin(broker, name="till"):
+    producer = Producer({"bootstrap.servers": broker.bootstrap, "transactional.id": name, "log_level": 0})
+    producer.init_transactions(60)
+    producer.begin_transaction()
+    return producer
+
+
+def delete_records(broker, before):
+    admin = AdminClient({"bootstrap.servers": broker.bootstrap})
+    for future in admin.delete_records([TopicPartition("t", 0, before)]).values():
+        future.result(60)
+
+
+def edges(cluster, topic="t", isolation="read_committed"):
+    with Consumer({"bootstrap.servers": cluster, "group.id": "reader", "isolation.level": isolation}) as consumer:
         assert topic in consumer.list_topics(timeout=5).topics
         return consumer.get_watermark_offsets(TopicPartition(topic, 0), 5)
 

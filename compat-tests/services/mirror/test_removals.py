@@ -1,11 +1,9 @@
 """The old cluster removes records while the mirror rests."""
 
 import pytest
-from confluent_kafka import Producer, TopicPartition
-from confluent_kafka.admin import AdminClient
 from lib.cluster import until
 from lib.commands import strom
-from lib.mirror.steps import copy, edges, finish, write
+from lib.mirror.steps import begin, copy, delete_records, edges, finish, mirroring, put, write
 
 from .compare import read
 
@@ -23,19 +21,6 @@ def configure(broker, *settings):
     strom(broker, "config", "set", "--topic", "t", *settings)
 
 
-def put(broker, key, value, producer=None):
-    producer = producer or Producer({"bootstrap.servers": broker.bootstrap})
-    producer.produce("t", value, key=key)
-    assert producer.flush(30) == 0
-
-
-def begin(broker):
-    producer = Producer({"bootstrap.servers": broker.bootstrap, "transactional.id": "till", "log_level": 0})
-    producer.init_transactions(60)
-    producer.begin_transaction()
-    return producer
-
-
 def compact(broker, until_gone):
     def is_done():
         write(broker.bootstrap, 1)
@@ -47,12 +32,6 @@ def compact(broker, until_gone):
 def rows(broker):
     latest = {record[3]: record[4] for record in read(broker.bootstrap, "t", "read_committed")[1]}
     return {key: value for key, value in latest.items() if value}
-
-
-def delete_records(broker, before):
-    admin = AdminClient({"bootstrap.servers": broker.bootstrap})
-    for future in admin.delete_records([TopicPartition("t", 0, before)]).values():
-        future.result(60)
 
 
 def test_a_purged_tombstone_stops_its_topic_and_no_other(source, target):
@@ -88,8 +67,7 @@ def test_compaction_that_keeps_tombstones_and_markers_stops_nothing(source, targ
     assert rows(target) == {b"kept": b"1", b"changed": b"3", b"aborted": b"2", b"key": b"value"}
 
 
-@pytest.mark.parametrize("remover", ["compaction", "retention"])
-def test_a_removed_marker_stops_the_topic(source, target, remover):
+def test_a_purged_marker_stops_the_topic(source, target):
     producer = begin(source)
     put(source, "key", "aborted", producer)
     copy(source, target)
@@ -97,13 +75,46 @@ def test_a_removed_marker_stops_the_topic(source, target, remover):
     producer.begin_transaction()
     put(source, "key", "committed", producer)
     producer.commit_transaction(60)
-    if remover == "retention":
-        delete_records(source, 2)
-    else:
-        configure(source, *EAGER, "delete.retention.ms=0")
-        compact(source, until_gone=(b"key", b"committed"))
+    configure(source, *EAGER, "delete.retention.ms=0")
+    compact(source, until_gone=(b"key", b"committed"))
     assert "removed the end of a transaction" in copy(source, target, "--timeout", "2", code=1)
     assert b"committed" not in [record[4] for record in read(target.bootstrap, "t")[1]]
+
+
+def test_an_aborted_change_of_an_old_event_stops_nothing(source, target):
+    """Kafka Streams gives a changelog's records the times of their events, and aborts when an instance fails."""
+    configure(source, *EAGER)
+    producer = begin(source)
+    for key in "committed", "aborted":
+        producer.produce("t", "1", key=key, timestamp=1_000_000)
+        assert producer.flush(30) == 0
+        if key == "committed":
+            producer.commit_transaction(60)
+            producer.begin_transaction()
+    copy(source, target)
+    producer.abort_transaction(60)
+    producer.begin_transaction()
+    put(source, "later", "1", producer)
+    producer.commit_transaction(60)
+    put(source, "later", "2")
+    compact(source, until_gone=(b"later", b"1"))
+    copy(source, target)
+    assert rows(target) == {b"committed": b"1", b"later": b"2", b"key": b"value"}
+
+
+@pytest.mark.release
+def test_a_stopped_copy_goes_on_when_retention_has_passed_the_deleted_key(source, target):
+    """The changelog of a window store is compacted, and loses its old windows too."""
+    configure(source, *EAGER[1:], "cleanup.policy=compact,delete", "delete.retention.ms=0")
+    put(source, "erased", "1")
+    put(source, "kept", "1")
+    copy(source, target)
+    put(source, "erased", None)
+    compact(source, until_gone=(b"erased", None))
+    with mirroring(source.bootstrap, target.bootstrap) as running:
+        assert "removed the deletion of a key" in running.stderr.readline()
+        delete_records(source, 1)
+        until(lambda: rows(target) == {b"kept": b"1", b"key": b"value"}, "the rest", pause=0.2)
 
 
 def test_a_compacted_copy_loses_the_records_that_its_original_has_deleted(source, target):

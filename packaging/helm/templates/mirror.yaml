@@ -3,6 +3,7 @@
 {{- $command := concat (list "/chart/strom" "mirror" "run" (print "--from=" $mirror.from)) (default list $mirror.topics) }}
 {{- range $mirror.exclude }}{{ $command = append $command (print "--exclude=" .) }}{{ end }}
 {{- if $mirror.acceptGaps }}{{ $command = append $command "--accept-gaps" }}{{ end }}
+{{- with $mirror.delayDeletions }}{{ $command = append $command (print "--delay-deletions=" .) }}{{ end }}
 {{- if $mirror.secretName }}{{ $command = append $command "--from-config=/secrets/mirror/client.properties" }}{{ end }}
 {{- $labels := dict "app.kubernetes.io/name" "strom-mirror" "app.kubernetes.io/instance" .Release.Name }}
 apiVersion: apps/v1
