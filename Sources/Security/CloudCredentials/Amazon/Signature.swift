@@ -62,7 +62,9 @@ package struct Signature {
         let proof: String = proof(
             "GET", path: "/", query: query, [("host", host)],
             payload: HashFunction.sha256.hash([]).hexadecimal, at: stamp)
-        return "https://\(host)/?\(query.encoded)&X-Amz-Signature=\(proof)"
+        // The parameters keep the order that Amazon's signers give them.
+        let fields: [String] = query.map { "\($0.name)=\($0.value.percentEncoded)" }
+        return "https://\(host)/?\(fields.joined(separator: "&"))&X-Amz-Signature=\(proof)"
     }
 
     /// The signature of a request with these headers, which are in the order of their names.
