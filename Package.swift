@@ -181,7 +181,7 @@ let table: [Row] = [
     .tests("CompactionTests", in: "LogEngine/Compaction", imports: "Bytes Syscalls Configuration KafkaProtocol LogEngine SimulationCore StorageSimulation LogFixtures"),
     .tests("PartitionLogTests", in: "LogEngine/PartitionLog", imports: "Bytes Syscalls Telemetry Configuration KafkaProtocol LogEngine SimulationCore StorageSimulation LogFixtures"),
     .tests("LogTierTests", in: "LogEngine/LogTier", imports: "Bytes Syscalls Configuration KafkaProtocol ObjectStorage LogEngine LogTier SimulationCore StorageSimulation LogFixtures"),
-    .tests("AdministrationTests", in: "Operations/Administration", imports: "Administration ClusterMetadata LogEngine KafkaClient KafkaMessages KafkaProtocol Syscalls Encoding Bytes UserInput"),
+    .tests("AdministrationTests", in: "Operations/Administration", imports: "Administration Configuration Security ClusterMetadata LogEngine KafkaClient KafkaMessages KafkaProtocol Syscalls Encoding Bytes UserInput"),
     .tests("CommandsTests", in: "Operations", imports: "Commands AdminCommands RecordText Administration ClusterMetadata LogEngine KafkaClient KafkaMessages KafkaProtocol Configuration Security Syscalls Encoding Bytes RecordScanning UserInput"),
     .tests("MirrorCommandsTests", in: "Operations/MirrorCommands", imports: "MirrorCommands KafkaClient KafkaMessages KafkaProtocol Security Encoding Bytes Syscalls"),
     .tests("KafkaClientTests", in: "Protocol/KafkaClient", imports: "KafkaClient KafkaMessages KafkaProtocol Syscalls Bytes"),

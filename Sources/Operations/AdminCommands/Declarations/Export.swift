@@ -1,5 +1,6 @@
 import Administration
 internal import ArgumentParser
+import ClusterMetadata
 import Commands
 import KafkaClient
 import KafkaMessages
@@ -15,13 +16,20 @@ struct Export: ParsableCommand {
             It prints YAML or JSON for `strom diff` and `strom apply`. The file has no
             password, and of a topic's settings only those that somebody has set.
 
+            With --for-kafka, the file has no setting that Apache Kafka lacks. Each topic
+            also has the values that it implies or inherits, and _schemas is listed.
+
             EXAMPLES
               strom export > cluster.yaml
               strom export --only topics --json > topics.json
+              strom export --for-kafka > kafka.yaml
             """)
 
     @Option(help: ArgumentHelp("Print only this section; can be repeated.", valueName: "section"))
     var only: [Declaration.Section] = []
+
+    @Flag(help: "Print the file for a copy of the cluster in Apache Kafka.")
+    var forKafka: Bool = false
 
     @OptionGroup var options: ClientOptions
 
@@ -46,18 +54,40 @@ struct Export: ParsableCommand {
         _ section: Declaration.Section, to file: inout Declaration, by client: KafkaClient
     ) throws(ClientError) {
         switch section {
+        case .topics where forKafka: file.topics = try topicsForKafka(by: client)
         case .topics:
             let topics: [MetadataResponse.Topics] = try client.metadata(of: nil).topics.filter(
                 PresentTopic.isOfUsers)
             file.topics = try PresentTopic.all(topics, keys: nil, by: client).map(\.declaration)
                 .sorted { $0.name < $1.name }
-        case .acls: file.acls = try client.acls(matching: AclFilter()).map { ($0, nil) }
+        case .acls:
+            var acls: [Acl] = try client.acls(matching: AclFilter())
+            if forKafka {
+                // Kafka would let a dormant ALLOW for a network grant.
+                acls = try client.markingDormant(acls).filter {
+                    !$0.isDormant || $0.permission == .deny
+                }
+            }
+            file.acls = acls.map { ($0, nil) }
         case .quotas:
             file.quotas = try client.quotas(of: []).sorted { $0.entityName < $1.entityName }.map {
                 ($0, nil)
             }
         case .users: file.users = try client.users().map(\.name)
         }
+    }
+
+    private func topicsForKafka(by client: KafkaClient) throws(ClientError) -> [DeclaredTopic] {
+        let metadata: MetadataResponse = try client.metadata(of: nil)
+        let topics: [MetadataResponse.Topics] = metadata.topics.filter {
+            $0.isListed || $0.name == SchemasTopic.name
+        }
+        return try PresentTopic.all(topics, keys: nil, by: client).map { present in
+            var topic: DeclaredTopic = present.declarationForKafka
+            // Kafka's default would leave the records of a diskless topic on one disk.
+            topic.replicas = topic.replicas ?? Int16(min(3, metadata.brokers.count))
+            return topic
+        }.sorted { $0.name < $1.name }
     }
 }
 

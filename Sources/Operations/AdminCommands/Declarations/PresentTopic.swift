@@ -92,6 +92,22 @@ struct PresentTopic {
             kind: definition.isMirror ? .mirror : definition.isCreatedTable ? .table : nil)
     }
 
+    /// The topic as Apache Kafka needs it to keep the same records.
+    ///
+    /// Kafka implies nothing, and its brokers have other settings, so the values from those sources become its own.
+    var declarationForKafka: DeclaredTopic {
+        var configs: [String: String] = [:]
+        for setting in settings
+        where TopicSettings.portable.contains(setting.name)
+            && (setting.isOfTopic || !setting.hasDefaultValue)
+        {
+            configs[setting.name] = setting.value
+        }
+        return DeclaredTopic(
+            name: name, partitions: partitions, replicas: definition.isDiskless ? nil : replicas,
+            configs: configs)
+    }
+
     /// The declared settings that it does not have, by name.
     ///
     /// A value that it only inherits does not count, since a change of the brokers' default would take it away.

@@ -5,7 +5,7 @@ import Commands
 /// `strom migrate`.
 struct Migrate: ParsableCommand {
     static let configuration = CommandConfiguration(
-        abstract: "Replace the nodes of a running Apache Kafka cluster one by one.",
+        abstract: "Replace the nodes of an Apache Kafka cluster one by one, or check the way back.",
         subcommands: [MigrateCheck.self, MigrateStatus.self, MigrateFinish.self])
 }
 

@@ -52,6 +52,9 @@ extension SettingReport {
         configSource == ConfigSource.topic.rawValue || impliedValue != nil
     }
 
+    /// Whether a setting of a topic has the value that it has in a cluster where nobody has set anything.
+    package var hasDefaultValue: Bool { value == TopicSettings.row(name)?.fallback }
+
     /// Whether a user has set the value for the resource itself.
     package func isSet(for resource: ConfigResource) -> Bool {
         switch resource {
