@@ -17,6 +17,8 @@ struct AclDifference {
         var allowsEveryone: (new: Bool, old: Bool) = (false, false)
         /// Whether the copies are older than the origins, so that any ACL may have come from the source.
         var predatesOrigins: Bool = false
+        /// Whether the source decides by IAM's policies, for which an ALLOW that names its principal may stand.
+        var hasPolicies: Bool = false
     }
 
     /// An ALLOW that the source has removed, and the new cluster has.
@@ -84,7 +86,7 @@ struct AclDifference {
                 gone.append((acl, origin, Self.topics(of: acl, among: present)))
             } else if around.predatesOrigins, !isOwn {
                 gone.append((acl, .init(isCopied: false), Self.topics(of: acl, among: present)))
-            } else if !isOwn {
+            } else if !isOwn, !around.hasPolicies || acl.principal == Acl.everybody {
                 extra.append(acl)
             }
         }

@@ -193,7 +193,7 @@ struct MirroredProtections {
             gaps.append("the old cluster is reached with TLS, and the new one without")
         }
         if allowsEveryone(target) == true, allowsEveryone(source) != true,
-            (try? source.acls(matching: .init())) != nil
+            (try? acls(of: source, .old)) != nil
         {
             gaps.append(
                 "the new cluster has \(Self.allowsEveryone)=true, so what has no ACL is open to everybody there"
@@ -226,6 +226,7 @@ struct MirroredProtections {
                     + "set authorizer.class.name on its nodes")
         }
         var around: AclDifference.Surroundings = Self.surroundings(of: id, standby)
+        around.hasPolicies = source.usesIam
         if !Set(present).isSubset(of: originals), allowsEveryone(target) != false {
             around.allowsEveryone = (true, allowsEveryone(source) == true)
         }
@@ -248,6 +249,8 @@ struct MirroredProtections {
     }
 
     /// Nil if the cluster has no authorizer.
+    ///
+    /// IAM is one, also in MSK Serverless, which answers no requests about ACLs.
     private func acls(of client: KafkaClient, _ side: MirrorSide) throws(ClientError) -> [Acl]? {
         // The permission to change them includes the permission to read them.
         let right = side == .old ? "DESCRIBE" : "ALTER"
@@ -256,13 +259,18 @@ struct MirroredProtections {
                 try client.markingDormant(client.acls(matching: .init()))
             }
         } catch {
-            guard case .refused(.securityDisabled, _, _) = error else { throw error }
-            return nil
+            switch error {
+            case .refused(.securityDisabled, _, _): return client.usesIam ? [] : nil
+            case .notSupported where client.usesIam: return []
+            default: throw error
+            }
         }
     }
 
     /// Reads `allow.everyone.if.no.acl.found`; nil if the broker does not report it, as Apache Kafka does not.
     private func allowsEveryone(_ client: KafkaClient) -> Bool? {
+        // The setting does not concern the identities of IAM.
+        guard !client.usesIam else { return false }
         guard let broker = try? client.metadata(of: []).brokers.first?.nodeId else { return nil }
         let configs = try? client.configs(of: .broker(broker), keys: [Self.allowsEveryone])
         return configs?.first?.value.map { $0.lowercased() == "true" }

@@ -74,9 +74,16 @@ struct MirroredQuotas {
         -> [Quota: Double]
     {
         let right: String = side == .old ? "DESCRIBE_CONFIGS" : "ALTER_CONFIGS"
-        return try side.needing("\(right) on the cluster") { () throws(ClientError) in
-            try client.quotas(of: [])
-        }.reduce(into: [:]) { quotas, found in
+        let all: [EntityQuotas]
+        do throws(ClientError) {
+            all = try side.needing("\(right) on the cluster") { () throws(ClientError) in
+                try client.quotas(of: [])
+            }
+        } catch .notSupported where client.usesIam {
+            // MSK Serverless has no quotas that users set.
+            return [:]
+        }
+        return all.reduce(into: [:]) { quotas, found in
             let entity: [QuotaPart] = found.entity.sorted { $0.kind.rawValue < $1.kind.rawValue }
             for (key, value) in found.values { quotas[Quota(entity: entity, key: key)] = value }
         }

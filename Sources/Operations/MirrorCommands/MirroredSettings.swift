@@ -110,13 +110,7 @@ struct MirroredSettings {
         ]
 
     /// The settings that mean the same in another cluster: none that names its brokers, its object store or its registry.
-    private static let known = Set(
-        TopicSettings.all.map(\.name).filter { name in
-            !name.hasPrefix("remote.") && !name.hasPrefix("local.") && !name.hasPrefix("strom.")
-                && !name.hasPrefix("confluent.") && !name.hasSuffix(".replicas")
-                && name != TopicSettings.disklessName
-                || name == minInSync || name == "strom.durability"
-        })
+    private static let known: Set<String> = TopicSettings.portable.union(["strom.durability"])
 }
 
 extension MirroredSettings.Config {

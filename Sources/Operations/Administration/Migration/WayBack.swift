@@ -1,7 +1,7 @@
 import enum ClusterMetadata.SchemasTopic
 import Configuration
 package import KafkaClient
-package import KafkaMessages
+import KafkaMessages
 import KafkaProtocol
 import Security
 
@@ -80,21 +80,13 @@ extension WayBack {
             }
             topic.servesMovedKeys = described.isRescaled && !described.hidesMovedKeys
             if topic.settings[TopicSettings.lakeName] != nil {
-                topic.hasRowsOnlyInLake = try client.hasLostOldestRecords(described)
+                let starts: [PartitionName: FoundOffset] = try client.offsets(
+                    .beginning,
+                    of: described.partitions.map { PartitionName(name, $0.partitionIndex) })
+                topic.hasRowsOnlyInLake = starts.contains { $1.offset > .zero }
             }
             topics.append(topic)
         }
         return topics
-    }
-}
-
-extension KafkaClient {
-    /// Whether a partition of the topic begins after the offset 0.
-    package func hasLostOldestRecords(_ topic: MetadataResponse.Topics) throws(ClientError) -> Bool
-    {
-        let partitions: [PartitionName] = topic.partitions.map {
-            PartitionName(topic.name ?? "", $0.partitionIndex)
-        }
-        return try offsets(.beginning, of: partitions).contains { $1.offset > .zero }
     }
 }
