@@ -55,7 +55,7 @@ def test_lance_has_every_row_once_through_kills(seed):
         for number in range(kills):
             orders.evolve(3 * number // kills)
             orders.write(200)
-            with subprocess.Popen([*command, "--batch-rows", "10"], stdout=subprocess.PIPE) as follower:
+            with subprocess.Popen([*command, "--batch-rows", "10", "--compact-interval", "0"], stdout=subprocess.PIPE) as follower:
                 try:
                     assert all(itertools.islice(iter(follower.stdout.readline, None), 2)), "the follower has ended"
                     if number == 0:

@@ -108,6 +108,89 @@ def test_a_copy_of_an_earlier_release_gets_its_notes_at_the_next_start(shop, tmp
     assert values(tmp_path) == ["a", "b"]
 
 
+def fragments(path):
+    return [each.physical_rows for each in dataset(path).get_fragments()]
+
+
+def test_a_copy_compacts_its_new_rows_and_keeps_indexes_and_readers(shop, tmp_path):
+    create(shop.broker, "t", *TEXTS, partitions=1)
+    words = [f"{number:03}" for number in range(140)]
+    put(shop, *words[:100])
+    copied(shop, tmp_path)
+    put(shop, *words[100:120])
+    copied(shop, tmp_path, "--batch-rows", "1", "--no-maintenance")
+    dataset(tmp_path).create_scalar_index("value", "BTREE")
+    reader, large = dataset(tmp_path), dataset(tmp_path).get_fragments()[0].fragment_id
+    assert fragments(tmp_path) == [100] + [1] * 20
+    put(shop, *words[120:])
+    # The first commit finds the compaction due, and the others come within its interval.
+    assert not copied(shop, tmp_path, "--batch-rows", "1")
+    assert sorted(fragments(tmp_path)) == [1] * 20 + [20, 100] and dataset(tmp_path).get_fragment(large)
+    assert values(tmp_path) == words and reader.to_table().num_rows == 120
+    assert dataset(tmp_path).describe_indices()[0].num_rows_indexed == 120
+    assert dataset(tmp_path).to_table(filter="value = '110'")["__offset"].to_pylist() == [110]
+
+
+def test_a_copy_rewrites_a_fragment_with_many_replaced_rows(shop, tmp_path):
+    create(shop.broker, "t", *TEXTS, "strom.lake.mode=upsert")
+    for words, sizes in ("abcdefghij", [10]), ("ab", [2, 10]), ("cd", [2, 2, 6]), ("a", [1, 1, 2, 6]):
+        put(shop, *words)
+        assert not copied(shop, tmp_path)
+        assert sorted(fragments(tmp_path)) == sizes and values(tmp_path) == list("abcdefghij")
+
+
+def test_a_version_stays_for_its_time_after_it_was_replaced_or_while_it_has_a_tag(shop, tmp_path):
+    def versions():
+        return [each["version"] for each in dataset(tmp_path).versions()]
+
+    create(shop.broker, "t", *TEXTS)
+    for word in "abc":
+        put(shop, word)
+        copied(shop, tmp_path)
+    dataset(tmp_path).tags.create("training", 1)
+    last = dataset(tmp_path).version
+    assert not copied(shop, tmp_path, "--keep-versions", "0", "--no-maintenance") and len(versions()) == last
+    until(lambda: not copied(shop, tmp_path, "--keep-versions", "15") and versions() == [1, last], "the old versions go", 120)
+    put(shop, "d")
+    assert not copied(shop, tmp_path, "--keep-versions", "15") and versions()[:2] == [1, last]
+    assert values(tmp_path) == list("abcd")
+
+
+@pytest.mark.parametrize("mode", ["append", "upsert"])
+def test_another_compaction_succeeds_although_the_copy_adds_rows_meanwhile(mode, shop, tmp_path):
+    create(shop.broker, "t", *TEXTS, f"strom.lake.mode={mode}")
+    for word in "ab":
+        put(shop, word)
+        copied(shop, tmp_path)
+    opened = dataset(tmp_path)
+    put(shop, "c")
+    copied(shop, tmp_path)
+    assert opened.optimize.compact_files().fragments_removed == 2
+    put(shop, "d")
+    copied(shop, tmp_path)
+    assert values(tmp_path) == list("abcd")
+
+
+def test_of_two_followers_that_commit_on_the_same_version_only_one_adds_its_rows(shop, tmp_path, monkeypatch):
+    """A URL has no lock, as a folder has."""
+    import lance
+    from strom.lake.__main__ import Copier, parser
+
+    def commit_behind_the_other(*words, **options):
+        monkeypatch.undo()
+        copied(shop, url)
+        return lance.LanceDataset.commit(*words, **options)
+
+    create(shop.broker, "t", *TEXTS)
+    put(shop, "a")
+    copied(shop, url := tmp_path.as_uri())
+    put(shop, "b")
+    monkeypatch.setattr(lance.LanceDataset, "commit", commit_behind_the_other)
+    with pytest.raises(lake.LakeError, match="Another follower"):
+        list(Copier(parser().parse_args(["lance", f"http://{shop.broker.admin}", "t", url, "--once"])).run())
+    assert values(tmp_path) == ["a", "b"]
+
+
 def erase(shop, where=f"value contains '{SECRET}'", *more):
     strom(shop.broker, "lake", "delete", "t", "--where", where, *more)
 
@@ -222,7 +305,8 @@ def test_bad_options_are_refused(broker_with, tmp_path):
     broker = broker_with([http()[0], "strom.admin.services=catalog"])
     create(broker, "t", *TEXTS)
     commands.strom(broker, "produce", "t", text="a\n")
-    for words, reason in [(["--group", "g"], "needs api in strom.admin.services"), (["--grace", "nan"], "number of seconds")]:
+    for words, reason in [(["--group", "g"], "needs api in strom.admin.services"), (["--grace", "nan"], "number of seconds"),
+                          (["--keep-versions", "-1"], "--keep-versions must")]:
         done = copy(broker, "t", tmp_path, *words)
         assert done.returncode == 1 and reason in done.stderr, done
 

@@ -15,6 +15,7 @@ from strom.lake._erasures import Erasures, compared_columns, erased
 from strom.lake._following import Follower, MissedRows, watch
 from strom.lake._group import commit_offsets
 from strom.lake._lance import LanceCopy
+from strom.lake._maintenance import Maintenance
 from strom.lake._upserts import UpsertFollower
 from strom.lake._vectors import declared_vectors
 
@@ -35,6 +36,9 @@ def parser() -> argparse.ArgumentParser:
     lance.add_argument("--delete-expired", action="store_true", help="let an erasure also delete the rows that have expired from the table")
     lance.add_argument("--interval", type=float, default=10, metavar="SECONDS", help="time between looks for new rows (10)")
     lance.add_argument("--batch-rows", type=int, default=100_000, metavar="COUNT", help="most rows in a commit, except of an upsert table (100000)")
+    lance.add_argument("--compact-interval", type=float, default=3600, metavar="SECONDS", help="time between compactions of the data set (3600)")
+    lance.add_argument("--keep-versions", type=float, default=86400, metavar="SECONDS", help="how long a replaced version can still be read (86400)")
+    lance.add_argument("--no-maintenance", action="store_true", help="compact and delete versions only for an erasure")
     lance.add_argument("--properties", metavar="FILE", help="lines such as credential=NAME:PASSWORD for pyiceberg's catalog")
     lance.add_argument("--storage", metavar="FILE", help="lines such as aws_region=eu-west-1 for Lance's storage_options")
     return root
@@ -50,10 +54,12 @@ class Copier:
     """Brings a data set up to each version of a table. Its methods yield a line for each change."""
 
     def __init__(self, given: argparse.Namespace) -> None:
-        if not 0 <= given.grace < math.inf:
-            raise ValueError("--grace must be a number of seconds, and not negative")
+        for name in "grace", "compact-interval", "keep-versions":
+            if not 0 <= getattr(given, name.replace("-", "_")) < math.inf:
+                raise ValueError(f"--{name} must be a number of seconds, and not negative")
         self._given = given
         self._copy = LanceCopy(given.path, properties_in(given.storage))
+        self._maintenance: Maintenance = Maintenance(self._copy.newest, given.compact_interval, given.keep_versions)
         self._source = Source(given.url, given.topic, properties_in(given.properties), is_stream=not given.once)
         start = self._copy.position()
         self._appends = Follower(self._source, start._replace(counts=None) if start and given.skip_missed else start, given.batch_rows)
@@ -68,7 +74,9 @@ class Copier:
         erasures = Erasures.of(table)
         if self._copy.position() is None:
             self._copy.begin_after(erasures)
-        yield from self._copy_rows(table)
+        for line in self._copy_rows(table):
+            yield line
+            yield from self._maintain(has_committed=True)
         if erasures.exceed(self._copy.erasures()):
             yield from self._erase(table, erasures)
         with self._writing():
@@ -77,6 +85,12 @@ class Copier:
             yield f"deleted {count} versions from before an erasure"
         if self._given.group:
             commit_offsets(self._source, table, self._given.group)
+        yield from self._maintain(has_committed=False)
+
+    def _maintain(self, has_committed: bool) -> Iterator[str]:
+        if not self._given.no_maintenance:
+            with self._writing():
+                yield from self._maintenance.run(has_committed)
 
     def _copy_rows(self, table: Any) -> Iterator[str]:
         if table.properties.get("strom.mode") != "upsert":

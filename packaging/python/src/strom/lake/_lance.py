@@ -26,6 +26,8 @@ from strom.lake._vectors import with_vectors
 FILE_VERSION = "2.2"
 # A commit is repeated so often if a compaction of the data set comes in between.
 MOST_ATTEMPTS = 10
+# An id that no fragment gets. Each commit of rows claims to remove it, and so conflicts with that of another follower.
+CLAIMED_FRAGMENT: int = (1 << 32) - 2
 # The notes of the erasures that the copy has followed, and of the time at which the versions before a number must go.
 ERASURES, PURGES = "strom.erasures", "strom.purges"
 
@@ -84,7 +86,7 @@ class LanceCopy:
 
     def columns(self, names: Sequence[str]) -> Iterator[Any]:
         """Some columns of its rows, in batches. A name can be the path of a field in a struct."""
-        return iter(self._own().to_batches(columns=list(names)))
+        return iter(self.newest().to_batches(columns=list(names)))
 
     def erasures(self) -> Erasures:
         """Those that it has followed."""
@@ -96,7 +98,7 @@ class LanceCopy:
 
     def seal(self, erasures: Erasures, grace: float) -> None:
         """Rewrites the files with deleted rows, and notes that all earlier versions must go after `grace` seconds."""
-        dataset = self._own()
+        dataset = self.newest()
         dataset.optimize.compact_files(materialize_deletions=True, materialize_deletions_threshold=0)
         purges = [*json.loads(self._notes.get(PURGES, "[]")), [time.time() + grace, dataset.version]]
         self._note({ERASURES: json.dumps(erasures), PURGES: json.dumps(purges)})
@@ -109,7 +111,7 @@ class LanceCopy:
         end = max((version for due, version in purges if due <= time.time()), default=0)
         if not end:
             return 0
-        dataset = self._own()
+        dataset = self.newest()
 
         def old() -> List[int]:
             return [each["version"] for each in dataset.versions() if each["version"] < end]
@@ -127,7 +129,7 @@ class LanceCopy:
         tables = (with_vectors(piece, vectors) for piece in pieces)
         first = next(tables)
         batches = (batch for table in itertools.chain([first], tables) for batch in table.to_batches())
-        properties, dataset = position.to_properties(), self._own()
+        properties, dataset = position.to_properties(), self.newest()
         known = {} if dataset is None else {column.name: column.type for column in dataset.schema}
         new = [column.name for column in first.schema if known.get(column.name) != column.type]
 
@@ -146,19 +148,19 @@ class LanceCopy:
             if new:
                 self._add_columns(dataset, new, values())
             rows = self._arrow.RecordBatchReader.from_batches(first.schema, batches)
-            self._update(self._lance.fragment.write_fragments(rows, self._own(), storage_options=self._options), removed, properties)
+            self._update(self._lance.fragment.write_fragments(rows, self.newest(), storage_options=self._options), removed, properties)
             self._note(properties)
 
     def _note(self, notes: Mapping[str, str]) -> None:
         if not notes.items() <= self._notes.items():
-            self._own().update_schema_metadata(dict(notes))
+            self.newest().update_schema_metadata(dict(notes))
             self._notes.update(notes)
 
     def _update(self, fragments: List[Any], removed: Any, properties: Dict[str, str]) -> None:
-        """Lance would let two followers append the same rows. So each also updates the last fragment, which only one can."""
+        """Lance would let two followers append the same rows, so this is an update. It conflicts with a compaction only by its deletes."""
         for attempt in range(1, MOST_ATTEMPTS + 1):
-            dataset = self._own()
-            changed = {each.fragment_id: each.metadata for each in dataset.get_fragments()[-1:]}
+            dataset = self.newest()
+            changed: Dict[int, Any] = {CLAIMED_FRAGMENT: None}
             for fragment in dataset.get_fragments() if removed is not None and len(removed) else []:
                 rows = fragment.to_table(columns=id_columns(dataset.schema.names), with_row_address=True)
                 addresses = rows["_rowaddr"].filter(self._compute.is_in(row_ids(rows), removed)).to_pylist()
@@ -209,7 +211,7 @@ class LanceCopy:
         present = batch.select([name for name in schema.names if name in batch.schema.names])
         return self._arrow.RecordBatch.from_struct_array(present.to_struct_array().cast(self._arrow.struct(schema)))
 
-    def _own(self) -> Any:
+    def newest(self) -> Any:
         """The newest version, unless another follower or a restore has changed the rows since this one's last."""
         dataset = self._open()
         if dataset is None:
