@@ -92,6 +92,8 @@ FEATURES = [
             brokers=1, settings=ONE_LOOP, pinned=True),
     feature("lake-producer", "lake:tails", "what writing a table costs a producer", dict(seconds=3), 5),
     feature("lake-live", "lake:loads", "loading a table of `live`", dict(samples=10)),
+    feature("lake-days", "lake_days:measure", "a commit of an upsert table that touches a hundred days",
+            dict(keys=1_000_000, orders=10_000, days=100, partitions=1, commits=16)),
     *(feature(f"lake-columns-{name}", "lake_columns:measure", "a million orders from batches to Parquet, beside pyarrow",
               dict(format=name, orders=1_000_000, samples=3)) for name in FORMATS),
     *(feature(f"lake-memory-{size}", "lake_memory:measure", "the memory for writing a table", dict(row_bytes=size, commits=9),
