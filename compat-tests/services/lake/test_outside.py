@@ -359,6 +359,20 @@ def test_an_upsert_table_has_the_last_values_through_merges_and_a_catalog_with_o
     strom(broker, "lake", "verify", "as_in_nessie")
 
 
+def test_the_rows_of_an_upsert_table_move_between_the_partitions_of_two_specs(gate, broker) -> None:
+    create(broker, "moving", "cleanup.policy=compact", "strom.lake.history=changelog", "strom.lake.maintenance=false")
+    for terms, words in ("truncate(1,value)", "a1 b1 c1"), ("bucket(1,__key)", "a2 d1 e1"), ("value", "d2 b"):
+        strom(broker, "config", "set", "--topic", "moving", f"strom.lake.partition.by={terms}")
+        put(broker, "moving", words)
+        flush(broker, "moving")
+    table = outside(gate).load_table("strom.moving")
+    assert values_in(table) == ["a2", "c1", "d2", "e1"] and not orphans_of(table)
+    assert [table.scan(f"value = '{value}'").to_arrow().num_rows for value in ("d1", "d2")] == [0, 1]
+    tasks = list(table.scan().plan_files())
+    assert len({task.file.spec_id for task in tasks}) == 3 and any(task.delete_files for task in tasks)
+    strom(broker, "lake", "verify", "moving", "moving__changelog")
+
+
 @only_with_the_mock
 def test_an_upsert_table_stops_at_the_commit_of_another_and_keeps_its_history_from_clean_ups(gate, broker) -> None:
     def table() -> Table:

@@ -45,6 +45,19 @@ def test_columns_partition_the_lake_table(engine):
     assert "partition" in failure(engine.batch, "SHOW PARTITIONS visits").lower()
 
 
+def test_a_table_with_a_primary_key_is_partitioned_by_a_column_that_changes(engine):
+    key, option = (", PRIMARY KEY (n) NOT ENFORCED", "") if isinstance(engine, Flink) else ("", ", 'primary.key' = 'n'")
+    engine.batch(f"CREATE TABLE people (n INT, land STRING{key}) PARTITIONED BY (land) {lake(engine, option)}")
+    assert "PARTITIONED BY (land)" in create_again(engine, "people")
+    engine.batch("INSERT INTO people VALUES (1, 'no'), (2, 'no')")
+    lake_table(engine, "people")
+    engine.batch("INSERT INTO people PARTITION (land = 'se') VALUES (1)")
+    table = lake_table(engine, "people")
+    assert {each.file.partition[0] for each in table.scan().plan_files()} == {"no", "se"}
+    assert [table.scan(f"land = '{land}'").to_arrow()["n"].to_pylist() for land in ("no", "se")] == [[2], [1]]
+    assert sorted(engine.batch("SELECT n, land FROM people")) == [[1, "se"], [2, "no"]]
+
+
 def test_the_option_changes_the_partitioning_and_other_changes_keep_it(engine):
     alter = f"ALTER TABLE altered SET {'' if isinstance(engine, Flink) else 'TBLPROPERTIES'}"
     engine.batch(f"CREATE TABLE altered (n INT, dt DATE) PARTITIONED BY (dt) {lake(engine)}", f"{alter} ('topic.retention.ms' = '9000000')")
@@ -55,11 +68,9 @@ def test_the_option_changes_the_partitioning_and_other_changes_keep_it(engine):
 
 
 def test_a_partitioning_that_cannot_work_is_refused(engine):
-    key, option = (", PRIMARY KEY (n) NOT ENFORCED", "") if isinstance(engine, Flink) else ("", ", 'primary.key' = 'n'")
     for rest, words in {
         ") PARTITIONED BY (n)": "needs the option 'strom.lake'",
         ") PARTITIONED BY (n) " + lake(engine, f", '{SETTING}' = 'none'"): "does the same",
-        f"{key}) PARTITIONED BY (n) {lake(engine, option)}": "primary key",
         f") PARTITIONED BY (ratio) {lake(engine)}": "fitting type for ratio",
     }.items():
         assert words in failure(engine.batch, f"CREATE TABLE refused (n INT, ratio DOUBLE{rest}")

@@ -142,6 +142,14 @@ def test_upserts_unwrap_debeziums_events(broker) -> None:
     assert [found["comparedRows"] for found in strom(broker, "lake", "verify", *compared)] == list(compared.values())
 
 
+def test_a_row_with_a_placeholder_stays_in_the_partition_of_its_value(broker) -> None:
+    source = Source(broker, "t", "AVRO", "strom.lake.unwrap=debezium", "strom.lake.partition.by=city")
+    unwraps(source)
+    table = catalog(broker).load_table("strom.t")
+    assert {task.file.partition[0] for task in table.scan().plan_files()} == {"Graz", "Oslo", "Ulm"}
+    assert table.scan("city = 'Oslo'").to_arrow()["id"].to_pylist() == [1]
+
+
 def test_the_mapping_decides_about_keys_subjects_and_connects_json(broker) -> None:
     for kind in ("AVRO", "CONNECT"):
         # Mapping 1 compares keys with a schema id by their bytes, and those in JSON by their payloads.

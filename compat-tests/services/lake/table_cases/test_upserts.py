@@ -157,7 +157,6 @@ def test_upserts_refuse_what_cannot_work(broker):
     strom(broker, "lake", "flush", "t", "u__binlog")
     for words, reason in [
         (compacted + "hudi", "cannot do in hudi"), ("config set --topic t strom.lake=delta,paimon", "cannot do in paimon"),
-        (compacted + "delta --config strom.lake.partition.by=day(at)", "has no partitions"),
         (compacted + "delta --config strom.lake.retention.ms=1", "until its tombstone"),
         (compacted + "delta --config strom.lake.history=binlog", "would name both"),
         ("topic create t__binlog --config strom.lake=iceberg", "would name both"),

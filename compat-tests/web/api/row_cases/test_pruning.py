@@ -234,6 +234,16 @@ def test_plain_json_is_pruned_by_the_columns_that_its_files_have(api):
     assert compare(api, "plain", "tip = 2")[0] == EACH
 
 
+def test_a_partitioned_upsert_table_prunes_and_finds_the_rows_that_have_moved(api):
+    topic = Topic(api, "parted", {"id": "long", "day": "long"}, *LAKE, "cleanup.policy=compact", "strom.lake.partition.by=day", key=["id"])
+    topic.write({"id": n, "day": n // EACH} for n in range(DAYS * EACH))
+    strom(api.broker, "lake", "flush", "parted")
+    topic.write([{"id": 3 * EACH, "day": 4}, {"id": 3 * EACH + 1, "day": 5}, {"id": 0, "day": 3}])
+    strom(api.broker, "lake", "flush", "parted")
+    rows, pruned = compare(api, "parted", "day = 3")
+    assert rows == EACH - 1 and pruned >= 3 * EACH
+
+
 def test_the_current_row_of_a_key_is_not_an_older_one_that_meets_the_filter(api):
     topic = Topic(api, "moved", {"id": "long", "day": "long"}, *LAKE, "cleanup.policy=compact", "strom.lake.maintenance=false", key=["id"])
     for days in range(3), [3], range(4, DAYS):
