@@ -3,7 +3,7 @@ package import Configuration
 import KafkaMessages
 
 extension Draft {
-    /// Stores the deleted rows of a table, unless another statement has come between, or the metadata is full.
+    /// Stores the deleted rows of a table, unless another statement has come between, the metadata is full, or the cluster is closed.
     package mutating func store(_ rows: DeletedRows, of topic: TopicImage) {
         let stamped: DeletedRows = topic.stamping(rows)
         // The end of a replacement is never refused, because readers wait for it.
@@ -15,7 +15,11 @@ extension Draft {
         let values: [(String, String?)] = stamped.overrides.map { ($0.name, $0.value) }
         let present: [String: String] = image.storedOverrides(of: resource)
         let new: [String: String] = values.reduce(into: present) { $0[$1.0] = $1.1 }
-        guard settles || (try? checkRoom(for: new, of: resource)) != nil else { return }
+        if !settles {
+            guard (try? checkClosure(against: .settings)) != nil,
+                (try? checkRoom(for: new, of: resource)) != nil
+            else { return }
+        }
         for (name, value) in values where present[name] != value {
             add(.config(ConfigRecord(resource, name: name, value: value)))
         }

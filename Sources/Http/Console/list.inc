@@ -144,126 +144,129 @@ static const unsigned char file48[] = {
 #embed "console/records/transfer.js"
 };
 static const unsigned char file49[] = {
-#embed "console/rows/download.js"
+#embed "console/rows/delete.js"
 };
 static const unsigned char file50[] = {
-#embed "console/rows/file.js"
+#embed "console/rows/download.js"
 };
 static const unsigned char file51[] = {
-#embed "console/rows/grid.js"
+#embed "console/rows/file.js"
 };
 static const unsigned char file52[] = {
-#embed "console/rows/load.js"
+#embed "console/rows/grid.js"
 };
 static const unsigned char file53[] = {
-#embed "console/rows/pages.js"
+#embed "console/rows/load.js"
 };
 static const unsigned char file54[] = {
-#embed "console/rows/reading.js"
+#embed "console/rows/pages.js"
 };
 static const unsigned char file55[] = {
-#embed "console/rows/tab.js"
+#embed "console/rows/reading.js"
 };
 static const unsigned char file56[] = {
-#embed "console/schemas/comparison.js"
+#embed "console/rows/tab.js"
 };
 static const unsigned char file57[] = {
-#embed "console/schemas/registry.js"
+#embed "console/schemas/comparison.js"
 };
 static const unsigned char file58[] = {
-#embed "console/style/base.css"
+#embed "console/schemas/registry.js"
 };
 static const unsigned char file59[] = {
-#embed "console/style/layout.css"
+#embed "console/style/base.css"
 };
 static const unsigned char file60[] = {
-#embed "console/style/parts.css"
+#embed "console/style/layout.css"
 };
 static const unsigned char file61[] = {
-#embed "console/topics/changes.js"
+#embed "console/style/parts.css"
 };
 static const unsigned char file62[] = {
-#embed "console/topics/partitions.js"
+#embed "console/topics/changes.js"
 };
 static const unsigned char file63[] = {
-#embed "console/topics/readers.js"
+#embed "console/topics/partitions.js"
 };
 static const unsigned char file64[] = {
-#embed "console/ui/chart.js"
+#embed "console/topics/readers.js"
 };
 static const unsigned char file65[] = {
-#embed "console/ui/dialog.js"
+#embed "console/ui/chart.js"
 };
 static const unsigned char file66[] = {
-#embed "console/ui/form.js"
+#embed "console/ui/dialog.js"
 };
 static const unsigned char file67[] = {
-#embed "console/ui/highlight.js"
+#embed "console/ui/form.js"
 };
 static const unsigned char file68[] = {
-#embed "console/ui/icons.js"
+#embed "console/ui/highlight.js"
 };
 static const unsigned char file69[] = {
-#embed "console/ui/jump.js"
+#embed "console/ui/icons.js"
 };
 static const unsigned char file70[] = {
-#embed "console/ui/login.js"
+#embed "console/ui/jump.js"
 };
 static const unsigned char file71[] = {
-#embed "console/ui/parts.js"
+#embed "console/ui/login.js"
 };
 static const unsigned char file72[] = {
-#embed "console/ui/settings.js"
+#embed "console/ui/parts.js"
 };
 static const unsigned char file73[] = {
-#embed "console/ui/shell.js"
+#embed "console/ui/settings.js"
 };
 static const unsigned char file74[] = {
-#embed "console/ui/table.js"
+#embed "console/ui/shell.js"
 };
 static const unsigned char file75[] = {
-#embed "console/ui/tabs.js"
+#embed "console/ui/table.js"
 };
 static const unsigned char file76[] = {
-#embed "console/ui/view.js"
+#embed "console/ui/tabs.js"
 };
 static const unsigned char file77[] = {
-#embed "openapi/access.json"
+#embed "console/ui/view.js"
 };
 static const unsigned char file78[] = {
-#embed "openapi/clients.json"
+#embed "openapi/access.json"
 };
 static const unsigned char file79[] = {
-#embed "openapi/cluster.json"
+#embed "openapi/clients.json"
 };
 static const unsigned char file80[] = {
-#embed "openapi/groups.json"
+#embed "openapi/cluster.json"
 };
 static const unsigned char file81[] = {
-#embed "openapi/keys.json"
+#embed "openapi/groups.json"
 };
 static const unsigned char file82[] = {
-#embed "openapi/moves.json"
+#embed "openapi/keys.json"
 };
 static const unsigned char file83[] = {
-#embed "openapi/proxy.json"
+#embed "openapi/moves.json"
 };
 static const unsigned char file84[] = {
-#embed "openapi/records.json"
+#embed "openapi/proxy.json"
 };
 static const unsigned char file85[] = {
-#embed "openapi/session.json"
+#embed "openapi/records.json"
 };
 static const unsigned char file86[] = {
-#embed "openapi/storage.json"
+#embed "openapi/session.json"
 };
 static const unsigned char file87[] = {
-#embed "openapi/tables.json"
+#embed "openapi/storage.json"
 };
 static const unsigned char file88[] = {
-#embed "openapi/topics.json"
+#embed "openapi/tables.json"
 };
 static const unsigned char file89[] = {
+#embed "openapi/topics.json"
+};
+static const unsigned char file90[] = {
 #embed "openapi/transactions.json"
 };
 static const asset all[] = {
@@ -315,45 +318,46 @@ static const asset all[] = {
     {"console/records/search.js", file46, sizeof file46},
     {"console/records/sums.js", file47, sizeof file47},
     {"console/records/transfer.js", file48, sizeof file48},
-    {"console/rows/download.js", file49, sizeof file49},
-    {"console/rows/file.js", file50, sizeof file50},
-    {"console/rows/grid.js", file51, sizeof file51},
-    {"console/rows/load.js", file52, sizeof file52},
-    {"console/rows/pages.js", file53, sizeof file53},
-    {"console/rows/reading.js", file54, sizeof file54},
-    {"console/rows/tab.js", file55, sizeof file55},
-    {"console/schemas/comparison.js", file56, sizeof file56},
-    {"console/schemas/registry.js", file57, sizeof file57},
-    {"console/style/base.css", file58, sizeof file58},
-    {"console/style/layout.css", file59, sizeof file59},
-    {"console/style/parts.css", file60, sizeof file60},
-    {"console/topics/changes.js", file61, sizeof file61},
-    {"console/topics/partitions.js", file62, sizeof file62},
-    {"console/topics/readers.js", file63, sizeof file63},
-    {"console/ui/chart.js", file64, sizeof file64},
-    {"console/ui/dialog.js", file65, sizeof file65},
-    {"console/ui/form.js", file66, sizeof file66},
-    {"console/ui/highlight.js", file67, sizeof file67},
-    {"console/ui/icons.js", file68, sizeof file68},
-    {"console/ui/jump.js", file69, sizeof file69},
-    {"console/ui/login.js", file70, sizeof file70},
-    {"console/ui/parts.js", file71, sizeof file71},
-    {"console/ui/settings.js", file72, sizeof file72},
-    {"console/ui/shell.js", file73, sizeof file73},
-    {"console/ui/table.js", file74, sizeof file74},
-    {"console/ui/tabs.js", file75, sizeof file75},
-    {"console/ui/view.js", file76, sizeof file76},
-    {"openapi/access.json", file77, sizeof file77},
-    {"openapi/clients.json", file78, sizeof file78},
-    {"openapi/cluster.json", file79, sizeof file79},
-    {"openapi/groups.json", file80, sizeof file80},
-    {"openapi/keys.json", file81, sizeof file81},
-    {"openapi/moves.json", file82, sizeof file82},
-    {"openapi/proxy.json", file83, sizeof file83},
-    {"openapi/records.json", file84, sizeof file84},
-    {"openapi/session.json", file85, sizeof file85},
-    {"openapi/storage.json", file86, sizeof file86},
-    {"openapi/tables.json", file87, sizeof file87},
-    {"openapi/topics.json", file88, sizeof file88},
-    {"openapi/transactions.json", file89, sizeof file89},
+    {"console/rows/delete.js", file49, sizeof file49},
+    {"console/rows/download.js", file50, sizeof file50},
+    {"console/rows/file.js", file51, sizeof file51},
+    {"console/rows/grid.js", file52, sizeof file52},
+    {"console/rows/load.js", file53, sizeof file53},
+    {"console/rows/pages.js", file54, sizeof file54},
+    {"console/rows/reading.js", file55, sizeof file55},
+    {"console/rows/tab.js", file56, sizeof file56},
+    {"console/schemas/comparison.js", file57, sizeof file57},
+    {"console/schemas/registry.js", file58, sizeof file58},
+    {"console/style/base.css", file59, sizeof file59},
+    {"console/style/layout.css", file60, sizeof file60},
+    {"console/style/parts.css", file61, sizeof file61},
+    {"console/topics/changes.js", file62, sizeof file62},
+    {"console/topics/partitions.js", file63, sizeof file63},
+    {"console/topics/readers.js", file64, sizeof file64},
+    {"console/ui/chart.js", file65, sizeof file65},
+    {"console/ui/dialog.js", file66, sizeof file66},
+    {"console/ui/form.js", file67, sizeof file67},
+    {"console/ui/highlight.js", file68, sizeof file68},
+    {"console/ui/icons.js", file69, sizeof file69},
+    {"console/ui/jump.js", file70, sizeof file70},
+    {"console/ui/login.js", file71, sizeof file71},
+    {"console/ui/parts.js", file72, sizeof file72},
+    {"console/ui/settings.js", file73, sizeof file73},
+    {"console/ui/shell.js", file74, sizeof file74},
+    {"console/ui/table.js", file75, sizeof file75},
+    {"console/ui/tabs.js", file76, sizeof file76},
+    {"console/ui/view.js", file77, sizeof file77},
+    {"openapi/access.json", file78, sizeof file78},
+    {"openapi/clients.json", file79, sizeof file79},
+    {"openapi/cluster.json", file80, sizeof file80},
+    {"openapi/groups.json", file81, sizeof file81},
+    {"openapi/keys.json", file82, sizeof file82},
+    {"openapi/moves.json", file83, sizeof file83},
+    {"openapi/proxy.json", file84, sizeof file84},
+    {"openapi/records.json", file85, sizeof file85},
+    {"openapi/session.json", file86, sizeof file86},
+    {"openapi/storage.json", file87, sizeof file87},
+    {"openapi/tables.json", file88, sizeof file88},
+    {"openapi/topics.json", file89, sizeof file89},
+    {"openapi/transactions.json", file90, sizeof file90},
 };

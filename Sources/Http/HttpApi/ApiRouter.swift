@@ -191,7 +191,8 @@ extension Endpoint {
         let description = Endpoint("GET", "/openapi.json") { _ in
             .json(try ApiDescription.document(version: version))
         }
-        return records + tables + RowCalls.endpoints + CreationCalls.endpoints
+        return records + tables + RowCalls.endpoints + RowDeletion.endpoints
+            + CreationCalls.endpoints
             + DefinitionCalls.endpoints
             + FileCalls.endpoints
             + KeyCalls.endpoints + administration

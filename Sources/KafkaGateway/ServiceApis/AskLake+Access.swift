@@ -47,7 +47,7 @@ extension AskLake {
             case .drop, .delete, .hide: .delete(.topic)
             default: .read(.topic)
             }
-        let namesTopic: Bool = [.flush, .settle, .retiredKeys, .hide].contains(question)
+        let namesTopic: Bool = [.flush, .settle, .retiredKeys, .hide, .matches].contains(question)
         let table = namesTopic ? nil : tables.named(request.table)
         let names = table?.resourceNames(in: image) ?? [request.table]
         let isAllowed = names.allSatisfy { access.allows(permission, $0) }

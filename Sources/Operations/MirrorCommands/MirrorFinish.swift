@@ -88,6 +88,11 @@ struct MirrorFinish: ParsableCommand {
                     ? "Either all are open already, `strom mirror --from` has not run, or the "
                         + "user lacks DESCRIBE on the topics." : nil)
         }
+        if let source, !dryRun.isOn {
+            _ = MirroredDeletions.follow(
+                copies.filter(\.mark.isClosed).map(\.name), from: source, to: target,
+                onlyCompares: false)
+        }
         var readiness: MirrorReadiness = try MirrorReadiness(
             of: copies, mirror, source: source, target: target, isForced: isForced)
         // A dry run reports first.

@@ -52,6 +52,9 @@ struct MirrorReadiness {
         }
         let standing: MirrorComparison? = isMoving ? nil : comparison
         records = isForced ? [] : try standing?.records(of: copies) ?? []
+        if let source, !isMoving {
+            records += MirroredDeletions.follow(names, from: source, to: target, onlyCompares: true)
+        }
         let validation: MirroredValidation = MirroredValidation(
             of: names, source: source, target: target, standby, isForced: isForced)
         settings = validation.settings

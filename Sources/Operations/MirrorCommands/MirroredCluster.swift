@@ -16,6 +16,8 @@ final class MirroredCluster {
     private var topics: MirroredTopics
     private let protections: MirroredProtections
     private let groups: MirroredGroups
+    private var deletions: MirroredDeletions
+    private var deletionGaps: [String: String] = [:]
     private var findings: MirrorCheckpoints.Findings
     private var storesEntries: Bool = false
     private var pending: PendingCheckpoint?
@@ -46,6 +48,7 @@ final class MirroredCluster {
         self.target = target
         self.overview = overview
         topics = MirroredTopics(from: source, to: target, deletionDelayMs: overview.deletionDelayMs)
+        deletions = MirroredDeletions(from: source, to: target)
         protections = MirroredProtections(source: source, target: target)
         groups = MirroredGroups(
             from: source, to: target, overview: overview, includes: options.includes)
@@ -64,6 +67,7 @@ final class MirroredCluster {
     /// The ways in which the new cluster was more open than the old one at the last update, and what it lacked.
     var gaps: [String] {
         risks + groupGaps.offsets.losses + groupGaps.queues.losses + topics.gaps + quotaGaps.losses
+            + Set(deletionGaps.values).sorted()
     }
 
     /// Whether it is time for an update, or for the next checkpoint after one that took long.
@@ -104,6 +108,7 @@ final class MirroredCluster {
         quotaGaps = protections.copyQuotas(from: findings.source.id, standby)
         if let positions {
             if findings.previous == nil { groupGaps = positions.gaps }
+            deletions.read(copies.map(\.name))
             pending = PendingCheckpoint(
                 at: time, positions, isWhole: !exposure.isInterrupted && !quotaGaps.isInterrupted,
                 topics: copies, originals: topics.originals)
@@ -121,9 +126,10 @@ final class MirroredCluster {
         }
         guard let checkpoint = pending.take() else { return true }
         groupGaps = groups.write(checkpoint.positions)
+        deletionGaps = deletions.write()
         wasInterrupted = !checkpoint.isWhole || groupGaps.isInterrupted
         guard !wasInterrupted else { return true }
-        try store((checkpoint.time, checkpoint.completed))
+        try store((checkpoint.time, checkpoint.completed.subtracting(deletionGaps.keys)))
         findings.previous = (checkpoint.time, checkpoint.originals)
         overview.checkpoint = checkpoint.time
         return true

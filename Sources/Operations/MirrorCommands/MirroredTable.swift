@@ -34,7 +34,14 @@ enum MirroredTable {
             }
         }
         let starts: [PartitionName: FoundOffset] = try source.offsets(.beginning, of: ofLake)
-        for name in Set(starts.filter { $1.offset > .zero }.keys.map(\.topic)) {
+        for (name, trimmed) in Dictionary(grouping: starts.filter { $1.offset > .zero }, by: \.key.topic) {
+            // After a TRUNCATE, the lake table has no such rows either.
+            let deleted: OffsetRuns = try source.deletedRows(of: name).runs
+            guard
+                trimmed.contains(where: {
+                    deleted.offsets(of: $0.index).firstGap(from: 0) < $1.offset.rawValue
+                })
+            else { continue }
             gaps[name, default: []].append(
                 "the log of topic \(name) has lost its oldest records, so its copy lacks the rows that only its lake table has"
             )

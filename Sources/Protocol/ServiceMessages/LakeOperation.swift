@@ -36,11 +36,13 @@ package enum LakeOperation: Int8, Sendable {
     case sample
     /// Takes records whose rows were erased from the readers of rows, who also read the log.
     case hide
+    /// Asks a leader which committed records of a partition meet the condition of an erasure.
+    case matches
 
     /// Whether only brokers may request it.
     package var isOfBrokers: Bool {
         switch self {
-        case .status, .flush, .verify, .drop, .settle, .delete, .retiredKeys, .hide: false
+        case .status, .flush, .verify, .drop, .settle, .delete, .retiredKeys, .hide, .matches: false
         case .listOffsets, .write, .offsets, .precheck, .upsert, .values, .keys, .sample: true
         }
     }

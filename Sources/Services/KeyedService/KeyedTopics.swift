@@ -7,13 +7,14 @@ package import KeyedTables
 import LogEngine
 import Telemetry
 
-/// What a broker keeps for the readers and writers of keyed topics.
+/// What a broker keeps for the readers and writers of keyed topics, and of other tables.
 ///
 /// The service has no thread and holds no memory until a topic is read as a keyed table.
 package final class KeyedTopics: Service {
     package let watch: DivergenceMonitor
     package let plans: PlanPool
     package let workspace: KeyWorkspace
+    private let replacements: PendingReplacements = PendingReplacements()
     private let nodeID: Int32
     private let log: Log
 
@@ -35,6 +36,9 @@ package final class KeyedTopics: Service {
         in image: MetadataImage
     ) {
         if !configuration.definition.state.divergedKeys.isEmpty { watch.add(replica.topicID) }
+        if configuration.definition.state.deletedRows?.pending != nil {
+            replacements.add(replica.topicID)
+        }
         let topic: String = replica.partition.topic
         guard replica.partition.partition.rawValue == 0, partition.leader == nodeID else { return }
         if configuration.isKeyed, let known = image.topics[topic],
@@ -53,6 +57,7 @@ package final class KeyedTopics: Service {
         [
             PeriodicTask(everyMs: 1000) { [self] round in
                 UnmarkedTables.report(on: broker)
+                replacements.settle(on: broker)
                 watch.proceed(on: broker)
                 workspace.scans.tidy(now: round.now)
                 plans.tidy(now: round.now)

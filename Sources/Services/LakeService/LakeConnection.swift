@@ -29,7 +29,7 @@ enum LakeConnection {
             self =
                 isLong
                 ? .longWrites(shard: shard) : request.order.isUrgent ? .urgentWrites : .background
-        case .status, .flush, .verify, .drop, .settle, .delete, .retiredKeys, .hide, nil:
+        case .status, .flush, .verify, .drop, .settle, .delete, .retiredKeys, .hide, .matches, nil:
             self = .commands(shard: shard)
         }
     }

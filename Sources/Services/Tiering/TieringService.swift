@@ -113,6 +113,7 @@ package final class TieringService: Service {
             },
             PeriodicTask { [self] round in
                 store.report(to: broker.alerts)
+                catalog.writeAfterDeletions(for: broker, now: round.wallTime)
                 tidyCache(at: round.now)
                 reviewLostObjects(against: broker.image, at: round.now)
                 uploader.proceedWithPending(on: broker, round)

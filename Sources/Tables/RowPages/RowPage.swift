@@ -292,6 +292,15 @@ package final class RowPage {
         return writer.joined()
     }
 
+    /// The offset of a row, and whether the row meets a filter.
+    package typealias Place = (offset: Int64, isMatch: Bool)
+
+    /// Returns the places of all rows.
+    package func places(where filter: ColumnFilter, without skipped: [BadRow]) throws -> [Place] {
+        zip(rows.integers(of: column(.offset).leaf), try choose(where: filter, without: skipped))
+            .map { ($0, $1) }
+    }
+
     private func choose(where filter: ColumnFilter, without skipped: [BadRow]) throws -> [Bool] {
         var isChosen: [Bool] = try results(of: filter)
         for row in skipped { isChosen[row.index] = false }

@@ -98,8 +98,7 @@ struct ColumnEstimates {
         var count: Int = 0
         let page: RowPage = try table.page { page in
             count = 0
-            try fetched.read(range, reserving: table.memory) { found, record in
-                let place: RowOrigin = RowOrigin(found, in: partition)
+            _ = try table.read(fetched, in: range, of: partition) { place, record in
                 guard try !table.isKeyed || !page.deletes(record, at: place) else { return true }
                 try page.add(record, at: place, as: .insert, causedBy: place)
                 count += 1

@@ -1,3 +1,4 @@
+package import Configuration
 package import LakeColumns
 package import Parquet
 package import SchemaCore
@@ -8,6 +9,8 @@ package import ServiceMessages
 package protocol LakeSnapshot: AnyObject {
     var columns: TableColumns? { get }
     var reserve: (Int) throws -> Void { get set }
+    var deletedRows: OffsetRuns { get set }
+    var deletionsRevision: Int64 { get }
     var hasLostOffsets: Bool { get }
     var hasUnsettledLosses: Bool { get }
     var mayLackRows: Bool { get }

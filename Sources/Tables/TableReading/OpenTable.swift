@@ -170,6 +170,7 @@ final class OpenTable {
         let snapshot: (any LakeSnapshot)? = try lakeTable.flatMap {
             try source.snapshot(of: $0, isImpatient: isImpatient)
         }
+        snapshot?.deletedRows = deleted?.runs ?? OffsetRuns()
         snapshot?.reserve = { [call, memory] byteCount in
             try call.proceed()
             try memory.need(byteCount, for: .expanded)
@@ -341,14 +342,16 @@ final class OpenTable {
 
     /// Shows the fetched records in a range until `body` returns false, and returns the offset at which to go on.
     ///
-    /// It skips keys that a rescaling has moved to another partition, whose records stay here until compaction.
+    /// It skips deleted rows, and keys that a rescaling has moved to another partition, whose records stay here until compaction.
     func read(
         _ fetched: borrowing FetchedRecords, in range: Range<Offset>, of partition: Int32,
         _ body: (RowOrigin, borrowing Record) throws -> Bool
     ) throws -> Offset {
         let keyFilter: PartitionKeyFilter? = topic.keyFilter(of: partition)
+        let deleted: DeletedRows? = deleted
         return try fetched.read(range, reserving: memory) { found, record in
             guard keyFilter?.has(record) != false else { return true }
+            if let deleted, try !isRow(found, of: partition, by: deleted) { return true }
             return try body(RowOrigin(found, in: partition), record)
         }
     }

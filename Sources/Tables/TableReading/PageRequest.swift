@@ -16,6 +16,8 @@ package struct PageRequest {
     package var skipsLostOffsets: Bool = false
     /// How long to wait for records if there are none yet.
     package var maxWaitMs: Int32 = 0
+    /// The revision of the deleted rows at which a bounded read was planned.
+    package var deletionsRevision: Int64?
     package var version: LogVersion?
     package var origin: ReadOrigin?
     package var passed: PassedTransactions?

@@ -1,4 +1,5 @@
 import ClusterMetadata
+import Configuration
 import Fields
 import KafkaClient
 import KafkaMessages
@@ -16,6 +17,13 @@ extension PartitionRows {
         var range: Range<Offset> = first..<max(first, end)
         if origin == nil, request.snapshot == nil, table.hasOrigins {
             origin = try newOrigin(at: first)
+        }
+        // Deleted rows are no loss to a reader, even if their records are gone.
+        if table.deleted != nil,
+            leaders.versions[Int(partition)].lossCount == table.topic.partition(partition)?.lossCount
+        {
+            let live: Int64 = table.deletedOffsets(of: partition).firstGap(from: first.rawValue)
+            range = min(Offset(rawValue: live), range.upperBound)..<range.upperBound
         }
         // The changes of a keyed topic include those that its upsert table no longer has.
         if !table.isKeyed { range = try firstUnpruned(in: range) }
@@ -123,6 +131,7 @@ extension PartitionRows {
                     range, of: partition, maxBytes: RowPage.usualBytes, only: isWanted, into: &rows)
                 if !table.isKeyed, stored.hasLostOffsets, found.next > settledEnd,
                     Set(found.offsets).count < found.next - range.lowerBound
+                        - table.deletedCount(in: range.lowerBound..<found.next, of: partition)
                 {
                     throw gone(
                         "may lack records before offset \(found.next), because some were deleted before its table had them"

@@ -44,6 +44,7 @@ final class PartitionRows {
         {
             (table.passed, maxWaitMs) = (passed, 0)
         }
+        if let planned = request.deletionsRevision { try table.require(deletionsRevision: planned) }
         leaders = try table.source.leaders()
         try leaders.require(partition)
         try table.requirePartitions(count: leaders.partitions.count)

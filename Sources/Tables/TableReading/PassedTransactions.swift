@@ -13,6 +13,11 @@ package struct PassedTransactions {
     /// More would not fit into a URL, so a read waits for them instead.
     private static let maxCount: Int = 200
 
+    init(end: Offset, transactions: [(producer: ProducerID, first: Offset)]) {
+        self.end = end
+        self.transactions = transactions
+    }
+
     /// Nil unless the partition has such transactions.
     init?(_ partition: DescribeTableResponse.Partitions) {
         end = Offset(rawValue: partition.writtenEnd)

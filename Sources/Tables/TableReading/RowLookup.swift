@@ -116,7 +116,9 @@ final class RowLookup {
 
     private func keep(_ index: Int, _ result: FoundKey) throws {
         if result.hits.allSatisfy({ $0.body.isEmpty }) { missed.append((index, result.hits)) }
-        guard let hit = result.current else { return }
+        guard let hit = result.current, try table.isRow(at: hit.offset, of: hit.partition) else {
+            return
+        }
         if hit.isAmbiguous {
             table.warning =
                 "topic \(table.topic.name) has keys of several types with equal fields, and a lookup finds only the newest"

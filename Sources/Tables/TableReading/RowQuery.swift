@@ -14,6 +14,8 @@ package struct RowQuery: Equatable {
         case arrow
         /// At most so many rows, by default with only the columns of the key and the value.
         case json(limit: Int)
+        /// The offsets of all rows, each with whether it meets the filter.
+        case places
     }
 
     package var format: Format = .arrow
@@ -28,6 +30,12 @@ package struct RowQuery: Equatable {
 
     static let repetition: TableReadError = TableReadError(
         .invalidRequest, "a column is named twice")
+
+    /// Creates the query of a statement that deletes the rows which meet a filter.
+    package init(placesWhere filter: String?, badRecords: BadRecords? = nil) throws {
+        try self.init(columns: "__partition,__offset", filter: filter, badRecords: badRecords)
+        format = .places
+    }
 
     /// `columns` and `twins` are lists of names, separated by commas.
     package init(

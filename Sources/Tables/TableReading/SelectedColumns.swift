@@ -104,6 +104,11 @@ final class SelectedColumns {
                 advice: "The type of that field has changed. Ask for both columns.")
         }
         bad += page.badRows(misfits)
+        guard table.query.format != .places else {
+            return EncodedRows(
+                bytes: [], places: try page.places(where: filter, without: bad),
+                skippedCount: bad.count, warning: table.warning)
+        }
         guard case .json(let limit) = table.query.format else {
             return EncodedRows(
                 bytes: try page.stream(by: &arrow, where: filter, without: bad),

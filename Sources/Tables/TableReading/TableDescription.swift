@@ -43,6 +43,7 @@ struct TableDescription {
         for leader in Set(leaders.leaders).sorted() {
             let response: DescribeTableResponse = try table.source.describe(
                 at: leader, withWrites: withWrites)
+            try table.requireDeletions(upTo: response.deletionsRevision)
             if !response.apiUrl.isEmpty { urls.append(("\(leader)", .string(response.apiUrl))) }
             for entry in response.partitions
             where leaders.partitions ~= entry.index && leaders.leaders[Int(entry.index)] == leader {
@@ -112,6 +113,7 @@ struct TableDescription {
             ),
             ("changes", .bool(table.configuration.definition.keepsChanges)),
             ("deletes", .bool(table.isKeyed && !refusesDeletes)),
+            ("deletions", deletions(in: partitions)),
             ("keepsColumns", .bool(table.configuration.keepsMissingColumns)),
             ("protected", .bool(table.configuration.definition.isProtected)),
             ("retention", RowRetention(table.configuration).json),
@@ -171,11 +173,29 @@ struct TableDescription {
         sample.recordCount == 0 ? 100 : max(1, byteCount / sample.recordCount)
     }
 
+    private static func offsets(of partition: JSON) -> Range<Int64> {
+        let start: Int64 = partition["startOffset"]?.integer ?? 0
+        return start..<max(start, partition["endOffset"]?.integer ?? 0)
+    }
+
+    /// Its `offsets` are the deleted ones that the log still has.
+    private func deletions(in partitions: [JSON]) -> JSON {
+        let count: Int64 = zip(leaders.partitions, zip(logs, partitions)).reduce(0) { sum, entry in
+            let log: Range<Int64> = entry.1.0.lowerBound.rawValue..<Int64.max
+            return sum
+                + table.deletedCount(in: Self.offsets(of: entry.1.1).clamped(to: log), of: entry.0)
+        }
+        return .object([
+            ("revision", .int(table.deleted?.revision ?? 0)), ("offsets", .int(count)),
+            ("allowed", .bool(table.topic.objectionToDeletions(under: table.configuration) == nil)),
+        ])
+    }
+
     /// Offsets say little of a compacted partition, so its size bounds them.
     private func estimatedRows(of partitions: [JSON]) -> Int64 {
         zip(leaders.partitions, partitions).reduce(0) { sum, entry in
-            let offsets: Int64 =
-                (entry.1["endOffset"]?.integer ?? 0) - (entry.1["startOffset"]?.integer ?? 0)
+            let range: Range<Int64> = Self.offsets(of: entry.1)
+            let offsets: Int64 = Int64(range.count) - table.deletedCount(in: range, of: entry.0)
             guard let own = facts[entry.0], own.compactedOffset > 0 else { return sum + offsets }
             return sum + min(offsets, own.sizeBytes / perRecord(sample.storedBytes))
         }

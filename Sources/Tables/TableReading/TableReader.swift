@@ -1,7 +1,11 @@
+import Bytes
+import ClusterMetadata
 package import Encoding
 import KafkaClient
-import KafkaProtocol
+package import KafkaProtocol
 package import RecordText
+import RowPages
+import Syscalls
 package import TableWriting
 
 /// Reads a topic as a table of typed rows, for one request of one caller.
@@ -63,6 +67,41 @@ package struct TableReader {
         }
     }
 
+    /// Finds the rows that a statement deletes, or nil if they are too scattered.
+    ///
+    /// `open` gives a reader for each page, whose query must ask for places.
+    package static func findRows(in open: @escaping () throws -> TableReader) throws -> FoundRows? {
+        try RowSearch { try open().table }.rows()
+    }
+
+    /// Counts the rows of an open transaction from its first offsets on, and throws if one does not meet that query.
+    package static func countNewRows(
+        of producer: ProducerID, from firsts: [Int32: Offset],
+        in open: @escaping () throws -> TableReader
+    ) throws -> Int64 {
+        try RowSearch { try open().table }.countNewRows(of: producer, from: firsts)
+    }
+
+    /// Returns the first of some new records whose row would not meet such a query.
+    package func firstStray(among records: borrowing RecordList) throws -> RecordList.Item? {
+        guard !records.items.isEmpty else { return nil }
+        var batch: RecordBatchBuilder = RecordBatchBuilder()
+        let now: Int64 = table.source.wallTime.rawValue
+        for item in records.items { records.append(item, at: now, to: &batch) }
+        try table.call.hold(3 * batch.byteCount)
+        let bytes: ByteBuffer = batch.finish()
+        let fetched: FetchedRecords = FetchedRecords(copying: bytes.bytes, of: table.topic.name, 0)
+        var rest: Range<Offset> = .zero..<Offset(rawValue: Int64(records.items.count))
+        while !rest.isEmpty {
+            let (rows, next) = try table.places(in: fetched, rest, of: 0, by: nil)
+            if let stray = rows.first(where: { !$0.isMatch }) {
+                return records.items[Int(stray.offset)]
+            }
+            rest = next..<rest.upperBound
+        }
+        return nil
+    }
+
     /// Returns the current rows of some keys, or of some values of an indexed column.
     package func lookUp(_ question: KeyQuestion) throws -> EncodedRows {
         try RowLookup(table, question).answer()
@@ -93,6 +132,8 @@ package struct EncodedRows {
     package let bytes: [UInt8]
     /// The names of the columns, which only Arrow has in its bytes.
     package var namesInJSON: [String]?
+    /// What a query for places gets instead of bytes.
+    var places: [RowPage.Place] = []
     /// How many records were left out because they cannot be decoded.
     package let skippedCount: Int
     /// Why the rows may be incomplete or out of date.

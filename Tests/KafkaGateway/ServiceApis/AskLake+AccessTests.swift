@@ -19,7 +19,7 @@ import Testing
         (.drop, false, [2]), (.listOffsets, false, [3]), (.write, false, [3]),
         (.offsets, false, [3]),
         (.flush, true, [3]), (.settle, false, [4]), (.delete, false, []), (.delete, true, [3]),
-        (.hide, false, []),
+        (.hide, false, []), (.matches, false, [1]),
     ])
     func `each question needs its own right`(
         question: LakeOperation, isForwarded: Bool, enough: [Int]

@@ -159,6 +159,8 @@ private final class MemorySnapshot: LakeSnapshot {
     let columns: TableColumns? = TableColumns(mapping: 2, isUpsert: true)
     let (hasLostOffsets, hasUnsettledLosses, mayLackRows) = (false, false, false)
     var reserve: (Int) throws -> Void = { _ in }
+    var deletedRows = OffsetRuns()
+    let deletionsRevision: Int64 = 0
     private let source: MemorySource
     /// The last one is read.
     private var versions: [[MemoryTopic.Stored]]

@@ -41,6 +41,8 @@ package struct DeletedRows: Sendable, Equatable {
 
     /// The overrides that store it have this name and a number.
     private static let prefix: String = "strom.deleted."
+    /// DescribeConfigs gives the revision under this name, but only if it is asked for.
+    package static let revisionName: String = "strom.deleted.revision"
     /// The level of `strom.cluster.version` from which all nodes know it.
     package static let clusterLevel: Int16 = 5
     /// A string of the metadata has at most 32,767 bytes, and Base64 adds a third.

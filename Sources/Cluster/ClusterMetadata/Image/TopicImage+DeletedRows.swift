@@ -7,6 +7,29 @@ extension TopicImage {
     /// The records that are no longer rows of the topic's table.
     package var deletedRows: DeletedRows { definition.state.deletedRows ?? DeletedRows() }
 
+    /// Says why no statement may delete rows of the topic by their offsets; an erasure does not heed `strom.deletes`.
+    package func objectionToDeletions(
+        under configuration: TopicConfiguration, isErasure: Bool = false
+    ) -> (reason: String, advice: String?)? {
+        if isInternal {
+            ("topic \(name) belongs to the brokers", nil)
+        } else if configuration.isKeyed {
+            (
+                "\(name) has a primary key, so its rows are deleted by their keys",
+                "Use DELETE in Flink or Spark, or the deletes of strom.write or of POST /rows. "
+                    + "`strom table load --replace` replaces all its rows."
+            )
+        } else if let input = definition.mergeInput {
+            ("\(name) has the changes of the merged table \(input.table)", nil)
+        } else if definition.isMirror {
+            ("\(name) is a mirror's copy", "Delete the rows in its original; the copy follows.")
+        } else if definition.deletes != .allow, !isErasure {
+            ("topic \(name) has \(TopicSettings.deletesName)=\(definition.deletes.rawValue)", nil)
+        } else {
+            nil
+        }
+    }
+
     /// Gives the runs the present leader epochs of the partitions that have lost nothing since the runs were made.
     ///
     /// The controller does that, because a broker may have read records of an epoch that its metadata lacks.

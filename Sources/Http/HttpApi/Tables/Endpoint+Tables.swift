@@ -13,7 +13,7 @@ extension Endpoint {
         let paged: [String] =
             read + [
                 "from", "to", "changes", "snapshotOffset", "logVersion", "origin", "maxWaitMs",
-                "lostOffsets", "format", "limit",
+                "lostOffsets", "format", "limit", "revision",
             ]
         return [
             Endpoint(
@@ -65,6 +65,7 @@ extension PageRequest {
         snapshot = try query.integer("snapshotOffset", in: 0...Int64.max).map {
             Offset(rawValue: $0)
         }
+        deletionsRevision = try query.integer("revision", in: 0...Int64.max)
         wantsChanges = try query.flag("changes")
         skipsLostOffsets = try query.word("lostOffsets", of: ["fail", "skip"]) == "skip"
         // `LogVersion.text` makes the value of `Strom-Log-Version`.

@@ -12,11 +12,11 @@ import TableWriting
 enum RowCalls {
     static var endpoints: [Endpoint] {
         [
-            Endpoint("POST", "/topics/{topic}/rows", query: ["topicId"], pool: .writes) {
+            Endpoint("POST", "/topics/{topic}/rows", query: ["topicId", "filter"], pool: .writes) {
                 try write($0)
             },
             Endpoint(
-                "POST", "/topics/{topic}/rows/preview", query: ["topicId"], pool: .writes,
+                "POST", "/topics/{topic}/rows/preview", query: ["topicId", "filter"], pool: .writes,
                 changes: false
             ) {
                 .json(try preview($0))
@@ -103,6 +103,18 @@ enum RowCalls {
         )
     }
 
+    /// Refuses a record whose row does not meet the call's `filter`, which is that of the rows to be replaced.
+    static func checkFilter(of call: ApiCall, _ records: borrowing RecordList) throws {
+        guard let filter = call.query.text("filter"),
+            let stray = try TableReader(
+                of: call.parameters[0], RowQuery(placesWhere: filter), for: call
+            ).firstStray(among: records)
+        else { return }
+        throw ApiError(
+            422,
+            "rows[\(stray.origin)]: the row does not meet the filter of the rows that it replaces")
+    }
+
     /// What follows the text of an import whose calls have all set these columns.
     ///
     /// A later row of such an import replaces all that an earlier one has changed, so it may start from the committed row.
@@ -120,6 +132,7 @@ enum RowCalls {
             of: ValueSubject.completedTable(for: call), setting: columns,
             readCell: FileColumn.value(ofText:in:))
         let list: RecordList = try writer.records(for: changes, in: call.request.body)
+        try checkFilter(of: call, list)
         let records: [ProducedRecord] = list.items.map { list[$0] }
         let isShown: Bool = call.broker.masks(of: call.parameters[0]).isEmpty
         try call.hold(records.reduce(0) { $0 + 4 * $1.byteCount })

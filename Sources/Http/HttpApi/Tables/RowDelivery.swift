@@ -119,6 +119,7 @@ struct RowDelivery {
         let ends: [Offset] = try chosen.contains(where: writer.readsRow) ? table.stableEnds() : []
         let records: RecordList = try writer.records(
             for: chosen, in: call.request.body, currentBelow: ends)
+        try RowCalls.checkFilter(of: call, records)
         warning = writer.warning ?? warning
         let leaders: TopicLeaders = try TopicLeaders(forWritingTo: table.name, by: call.client)
         let delivery: Delivery = Delivery(to: leaders, call)

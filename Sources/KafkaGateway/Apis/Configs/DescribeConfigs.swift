@@ -65,7 +65,17 @@ package enum DescribeConfigs: Api {
             return context.image.mirrorEntries.map { Entry.Configs(name: $0.key, value: $0.value) }
         }
         guard kind == .brokerLogger else {
-            return try settings(of: resource, in: context).map { config($0, request) }
+            var configs: [Entry.Configs] = try settings(of: resource, in: context).map {
+                config($0, request)
+            }
+            // A mirror learns with one request which tables have deleted rows.
+            if kind == .topic, resource.configurationKeys?.contains(DeletedRows.revisionName) == true,
+                let rows = context.image.definition(of: resource.resourceName).state.deletedRows
+            {
+                configs.append(
+                    Entry.Configs(name: DeletedRows.revisionName, value: "\(rows.revision)"))
+            }
+            return configs
         }
         let names = resource.configurationKeys.flatMap { $0.isEmpty ? nil : $0 }
         return try LoggerConfigs.describe(names, of: resource.resourceName, in: context)

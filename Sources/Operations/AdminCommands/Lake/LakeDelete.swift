@@ -1,6 +1,7 @@
 import Administration
 internal import ArgumentParser
 import Bytes
+import struct ClusterMetadata.SupportedFeature
 import Commands
 import Configuration
 internal import Encoding
@@ -21,7 +22,12 @@ struct LakeDelete: ParsableCommand {
         discussion: """
             It flushes the table, and ends when readers no longer get the rows. After
             --grace, all earlier snapshots and their files are deleted. This cannot be
-            undone. The topic keeps its records. If the command fails, run it again.
+            undone. If the command fails, run it again.
+
+            Readers of rows also lose the matching records that the topic still has: in a
+            keyed topic, their keys get tombstones. The command says what consumers can
+            still read, and what removes that.
+
             It ends with 1 if it cannot search some rows, if records are not rows yet, or
             while an earlier table of the same name exists.
             `strom lake drop` deletes a whole table.
@@ -92,16 +98,49 @@ struct LakeDelete: ParsableCommand {
                     + "and delete that table with `\(commandLine("lake drop", earlier.name))` once nobody needs it"
             )
         }
+        let records: ErasedRecords? = hideRecords(
+            of: deletion, status, by: client, noting: &reports[0].problems)
         if options.json {
-            try Output.print(.array(reports.map(json)))
+            try Output.print(.array(reports.map { json($0, records: records?.count) }))
         } else {
             try Output.print(lines(reports))
         }
+        if let notice = records?.notice { Notice.print(notice) }
         let problems: [String] = reports.flatMap { report in
             report.problems.map { "table \(report.table): \($0)" }
         }
         guard !problems.isEmpty else { return }
         throw Failure(problems.joined(separator: "; "), advice: "See docs/how-to/erasing.md.")
+    }
+
+    /// Takes the matching records of the table's topic from the readers of rows; nil if they are not known.
+    private func hideRecords(
+        of deletion: AskLakeRequest.Deletion, _ status: TableReport, by lake: LakeClient,
+        noting problems: inout [String]
+    ) -> ErasedRecords? {
+        guard ["new", "active", "off"].contains(status.state) else { return nil }
+        var records: ErasedRecords?
+        do {
+            let client: KafkaClient = try options.client()
+            guard
+                try client.features().level(of: SupportedFeature.clusterVersion)
+                    >= DeletedRows.clusterLevel
+            else {
+                Notice.print(
+                    "warning: readers of rows still get the records that the topic has; "
+                        + "repeat the command after `strom cluster upgrade`")
+                return nil
+            }
+            let isKeyed: Bool = status.mode == "upsert"
+            records = try ErasedRecords(
+                of: deletion, in: TopicLeaders(of: status.topic, by: client), isKeyed: isKeyed, lake)
+            if !dryRun.isOn { try records?.hide() }
+        } catch {
+            let reason: String =
+                (error as? ClientError)?.message ?? (error as? Failure)?.sentence ?? "\(error)"
+            problems.append("readers of rows may still get the rows from its topic: \(reason)")
+        }
+        return records
     }
 
     /// Brings the records that the topic has now into the table, and says why if some stay out.
@@ -112,11 +151,6 @@ struct LakeDelete: ParsableCommand {
         let topic: MetadataResponse.Topics = try client.topic(status.topic)
         let partitions: [PartitionName] = topic.partitions.map {
             PartitionName(topic.writtenName, $0.partitionIndex)
-        }
-        if topic.isMerged {
-            Notice.print(
-                "warning: a later change of a key brings its row back, unless a tombstone has deleted it; "
-                    + "with strom.deletes=ignore, that needs the header strom.erase")
         }
         let starts = try client.offsets(.beginning, of: partitions)
         let ends = try client.offsets(.end, of: partitions)
@@ -157,12 +191,13 @@ struct LakeDelete: ParsableCommand {
         ]
     }
 
-    private func json(_ report: AskLakeResponse.Deletions) -> JSON {
+    private func json(_ report: AskLakeResponse.Deletions, records: Int64?) -> JSON {
         .object([
             ("table", .string(report.table)), ("rows", .int(report.rows)),
             ("hiddenRows", .int(report.hiddenRows)),
             ("undecodedRows", .int(report.undecodedRows)), ("files", .int(report.files)),
             ("purgeTimeMs", dryRun.isOn ? .null : .int(report.purgeTimeMs)),
+            ("recordsInTopic", records.map(JSON.int) ?? .null),
             ("problems", .array(report.problems.map(JSON.string))),
         ])
     }

@@ -1,5 +1,6 @@
 import Bytes
 import ClusterMetadata
+package import Configuration
 package import KafkaClient
 package import KafkaMessages
 package import KafkaProtocol
@@ -138,6 +139,47 @@ package struct LakeClient {
             }
             if !reports.isEmpty { return reports }
         }
+    }
+
+    /// Returns the offsets of a partition's committed records that meet the condition of a deletion.
+    package func matches(
+        of deletion: AskLakeRequest.Deletion, in log: Range<Offset>, of partition: PartitionName
+    ) throws -> RangeSet<Int64> {
+        var request: AskLakeRequest = .init(.matches, table: partition.topic, timeoutMs: timeoutMs)
+        request.deletion = deletion
+        var runs: [Range<Int64>] = []
+        var next: Int64 = log.lowerBound.rawValue
+        while next < log.upperBound.rawValue {
+            request.partitions = [
+                .init(index: partition.index, nextOffset: next, endOffset: log.upperBound.rawValue)
+            ]
+            let response: AskLakeResponse = try client.withLeader(
+                of: partition.index, topic: partition.topic
+            ) { [request] broker, _ throws(ClientError) in
+                let response: AskLakeResponse = try broker.ask(request)
+                if response.errorCode == ErrorCode.leaderNotAvailable.rawValue {
+                    try client.check(response.errorCode, "partition \(partition)", response.errorMessage)
+                }
+                return response
+            }
+            guard let report = try checked(response, about: partition.topic)?.partitions.first else {
+                throw Failure.noTable(partition.topic)
+            }
+            runs += stride(from: 1, to: report.runs.count, by: 2).map {
+                report.runs[$0 - 1]..<max(report.runs[$0 - 1], report.runs[$0])
+            }
+            next = report.isAtEnd ? .max : report.nextOffset
+        }
+        return RangeSet(runs)
+    }
+
+    /// Takes records of a topic from all readers of rows.
+    package func hide(_ records: OffsetRuns, of topic: String) throws {
+        var request: AskLakeRequest = .init(.hide, table: topic, timeoutMs: timeoutMs)
+        request.hiddenRecords = records.bytes
+        guard let revision = try checked(client.ask(request), about: topic)?.tables.first?.version
+        else { throw Failure.noTable(topic) }
+        try client.awaitDeletions(upTo: revision, of: topic)
     }
 
     /// The answer; nil if there is no such table.

@@ -11,6 +11,11 @@ struct RowImport: ~Copyable {
     private(set) var mayBeCommitted: Bool = false
     /// The table that gets the rows, and the id that its topic must still have.
     var target: (api: TableApi, id: String?)
+    /// The filter that all rows must meet, and whose old rows the commit deletes.
+    var replacedFilter: String?
+    private(set) var deletedCount: Int64?
+    /// Whether the broker only checks the rows.
+    var isPreview: Bool = false
     private let rowCount: Int
     private let columns: [String]?
     private let start: Instant = .now()
@@ -60,7 +65,14 @@ struct RowImport: ~Copyable {
     mutating func commit() throws {
         guard let transaction else { return }
         mayBeCommitted = true
-        do { warn(try end(transaction.text, commits: true)["warning"]?.string) } catch {
+        do {
+            let answer: JSON =
+                try replacedFilter.map {
+                    try target.api.delete(where: $0, committing: transaction.text, query: idQuery)
+                } ?? end(transaction.text, commits: true)
+            deletedCount = answer["deleted"]?.integer
+            warn(answer["warning"]?.string)
+        } catch {
             // The abort is refused if the commit has succeeded after all.
             do {
                 _ = try end(transaction.text, commits: false)
@@ -97,6 +109,8 @@ struct RowImport: ~Copyable {
         )
     }
 
+    private var idQuery: [(String, String)] { target.id.map { [("topicId", $0)] } ?? [] }
+
     private func end(_ text: String, commits: Bool) throws -> JSON {
         try target.api.json(
             "POST", "/imports/end",
@@ -120,15 +134,15 @@ struct RowImport: ~Copyable {
         do {
             answer = try target.api.json(
                 in: target.api.bytes(
-                    "POST", target.api.path("/rows"),
-                    query: target.id.map { [("topicId", $0)] } ?? [], body: page.bytes.array,
+                    "POST", target.api.path(isPreview ? "/rows/preview" : "/rows"),
+                    query: idQuery + (replacedFilter.map { [("filter", $0)] } ?? []), body: page.bytes.array,
                     headers: [("Prefer", "return=minimal")]))
         } catch let refusal
             as TableApi.Refusal
         {
             throw Failure(withLine(refusal.failure.sentence), advice: refusal.failure.advice)
         }
-        guard answer["written"]?.integer ?? 0 >= lines.count else {
+        guard isPreview || answer["written"]?.integer ?? 0 >= lines.count else {
             let outcomes: [JSON] = answer["records"]?.items ?? []
             let index: Int = outcomes.firstIndex { $0["written"]?.boolean != true } ?? 0
             throw Failure(

@@ -48,6 +48,11 @@ struct TableDescribe: ParsableCommand {
             list.key.isEmpty
                 ? "It has no primary key, so each record is a row."
                 : "A row replaces the earlier one that has its primary key.",
+            (table["deletions"]?["offsets"]?.integer).flatMap {
+                $0 == 0
+                    ? nil
+                    : "Consumers still get about \(Count.of(Int($0), "record")) of deleted rows."
+            },
             table["retention"]?["text"]?.string.map { "It keeps its rows \($0)." },
             list.hasSchema
                 ? nil

@@ -25,9 +25,14 @@ struct TableLoad: ParsableCommand {
             partitions and settings stay unless you name others. If that fails, the old
             rows or the new ones still exist, and the same command finishes it.
 
+            With --replace-where, the file's rows take the place of those that meet the
+            condition, in one moment. The table must have no primary key, and a row of the
+            file that does not meet the condition is refused.
+
             EXAMPLES
               strom table load orders orders.csv --primary-key id
               strom table load orders orders.csv --replace
+              strom table load orders day.csv --replace-where "day = '2026-12-01'"
               strom table load orders orders.csv --dry-run --type 'price=decimal(9,2)'
               curl -s https://example.org/clicks.json.gz | strom table load clicks -
             """)
@@ -54,6 +59,11 @@ struct TableLoad: ParsableCommand {
     @Flag(help: "Replace the table's columns and rows by those of the file.")
     var replace: Bool = false
 
+    @Option(
+        help: ArgumentHelp(
+            "Replace the rows that meet this condition in SQL.", valueName: "condition"))
+    var replaceWhere: String?
+
     @Flag(help: "Add the columns that the table lacks, and widen those that are too narrow.")
     var widen: Bool = false
 
@@ -76,6 +86,17 @@ struct TableLoad: ParsableCommand {
     @OptionGroup(title: "Reading the file") var reading: FileReadingOptions
     @OptionGroup var registry: RegistryOption
     @OptionGroup var options: ClientOptions
+
+    func validate() throws {
+        guard let replaceWhere else { return }
+        guard !replaceWhere.allSatisfy(\.isWhitespace) else {
+            throw ValidationError("--replace-where needs a condition; --replace replaces all rows.")
+        }
+        guard !replace, !noTransaction, primaryKey == nil else {
+            throw ValidationError(
+                "--replace-where cannot be used with --replace, --no-transaction or --primary-key.")
+        }
+    }
 
     /// `kept` is what stays of a table that is replaced.
     private func fileOptions(keeping kept: JSON?) -> FileOptions {
@@ -134,11 +155,24 @@ struct TableLoad: ParsableCommand {
                     "warning: the table exists, so --partitions and --config have no effect")
             }
             if !options.json, load.isNew || dryRun.isOn { try Output.print(lines(of: load)) }
-            if !dryRun.isOn { try write(load, to: api, table, replaces: kept != nil, &progress) }
+            // A refusal comes before the first row is written, and the broker remembers its search.
+            var deletedCount: Int64? = try replaceWhere.flatMap {
+                try load.isNew ? 0 : api.delete(where: $0, isDryRun: true)["deleted"]?.integer
+            }
+            if !dryRun.isOn {
+                deletedCount =
+                    try write(load, to: api, table, replaces: kept != nil, &progress) ?? deletedCount
+            } else if let replaceWhere, !load.isNew, load.neededColumns.isEmpty {
+                var rows: RowImport = try RowImport(
+                    of: load.rowCount, setting: nil, to: api, inTransaction: false)
+                (rows.replacedFilter, rows.isPreview) = (replaceWhere, true)
+                try load.forEachRow { try rows.add($0, line: $1) }
+                try rows.flush()
+            }
             progress.clear()
             let retention: JSON? = (load.isNew && !dryRun.isOn ? try? api.describe() : table)?[
                 "retention"]
-            try report(load, retention, replaces: kept != nil)
+            try report(load, retention, replaces: kept != nil, deleted: deletedCount)
         }
     }
 
@@ -165,14 +199,17 @@ struct TableLoad: ParsableCommand {
     }
 
     /// `table` is the description of the topic that gets the rows, if that exists already.
+    ///
+    /// - Returns: how many rows --replace-where has deleted, if that is known.
     private func write(
         _ load: FileLoad, to api: TableApi, _ table: JSON?, replaces: Bool,
         _ progress: inout LoadProgress
-    ) throws {
+    ) throws -> Int64? {
         // An open transaction would hold up the topic's readers until its timeout.
         let signals: Signals = try Signals()
         var rows: RowImport = try RowImport(
             of: load.rowCount, setting: load.partialColumns, to: api, inTransaction: !noTransaction)
+        rows.replacedFilter = replaceWhere
         let changed: JSON? = try prepare(for: load, by: api, replaces: replaces)
         if let warning = changed?["warning"]?.string { Notice.print("warning: \(warning)") }
         let target: TableApi = api.of(changed?["topic"]?.string ?? topic)
@@ -201,6 +238,7 @@ struct TableLoad: ParsableCommand {
             throw replaces ? Failure(failure, leaving: "The table is unchanged.") : failure
         }
         if replaces { try fill(api, from: target.topic, &progress) }
+        return rows.deletedCount
     }
 
     /// Creates or widens the table for the file's rows, and returns the broker's answer.
@@ -249,7 +287,7 @@ struct TableLoad: ParsableCommand {
         } while next != .null
     }
 
-    private func report(_ load: FileLoad, _ retention: JSON?, replaces: Bool) throws {
+    private func report(_ load: FileLoad, _ retention: JSON?, replaces: Bool, deleted: Int64?) throws {
         let (isCreated, isReplaced) = (
             load.isNew && !dryRun.isOn && !replaces, replaces && !dryRun.isOn
         )
@@ -264,7 +302,8 @@ struct TableLoad: ParsableCommand {
                 retention?["text"]?.string.flatMap {
                     load.isNew || isLimited ? "\(topic): keeps its rows \($0)" : nil
                 },
-                "\(topic): \(change)\(Count.of(load.rowCount, "row")) \(dryRun.isOn ? "would be loaded" : "loaded")",
+                "\(topic): \(change)\(Count.of(load.rowCount, "row")) \(dryRun.isOn ? "would be loaded" : "loaded")"
+                    + (deleted.map { ", in the place of \(Count.of(Int($0), "row"))" } ?? ""),
             ]
             return try Output.print(lines.compactMap { $0 })
         }
@@ -272,6 +311,7 @@ struct TableLoad: ParsableCommand {
             .object([
                 ("topic", .string(topic)), ("created", .bool(isCreated)),
                 ("replaced", .bool(isReplaced)), ("rows", JSON(load.rowCount)),
+                ("deleted", deleted.map(JSON.int) ?? .null),
                 ("columns", .array(load.columns.map(\.declaration))),
                 ("key", .array(load.key.map(JSON.string))), ("retention", retention ?? .null),
             ]))

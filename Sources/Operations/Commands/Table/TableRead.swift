@@ -128,7 +128,7 @@ struct TableRead: ParsableCommand {
         let end: String? = partition["endOffset"]?.text
         let all: [(String, String?)] = [
             ("format", "json"), ("topicId", table["topicId"]?.string), ("to", end),
-            ("maxWaitMs", "500"),
+            ("maxWaitMs", "500"), ("revision", table["deletions"]?["revision"]?.text),
             ("snapshotOffset", table["key"]?.items?.isEmpty == false ? end : nil),
             // An older broker neither describes Variants, nor takes the parameter.
             ("variants", table["columns"]?.items?.first?["variant"] == nil ? nil : "json"),

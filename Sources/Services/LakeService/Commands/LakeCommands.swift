@@ -48,6 +48,15 @@ struct LakeCommands: Sendable {
             }
         case (.drop, let table?): respond(done) { try await drop(table, during: time) }
         case (.delete, let table?): respond(done) { try await delete(from: table, request) }
+        case (.hide, _), (.matches, _):
+            guard let named = image.topics[request.table] else {
+                return done(AskLakeResponse(.noTable(request.table)))
+            }
+            respond(done) {
+                try await operation == .hide
+                    ? hide(request, in: named, during: time)
+                    : MatchListing.answer(request, about: named, in: lake)
+            }
         case (.status, _) where table != nil || topic?.definition.lake != nil:
             runner.startHere { try await status(of: table, topic, request, done) }
         default: done(AskLakeResponse(.noTable(request.table)))

@@ -20,7 +20,9 @@ extension TableMetadata {
     mutating func countRows(of change: TableChange) {
         guard !isUpsert, let offsets = change.offsets else { return }
         let before: Int64 = writtenRows ?? (currentSnapshot?.rowCount ?? 0) &+ removedRows
-        let rows: Int64 = change.added.reduce(before) { $0 &+ $1.rowCount }
+        // A round removes only the files that have deleted rows, which no record asks for.
+        let kept: Int64 = change.removed.reduce(before) { $0 &- $1.rowCount }
+        let rows: Int64 = change.added.reduce(kept) { $0 &+ $1.rowCount }
         properties[Self.rowlessName] = String(offsets.reduce(0, &+) &- rows)
     }
 }

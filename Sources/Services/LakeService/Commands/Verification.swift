@@ -93,6 +93,8 @@ final class Verification {
         others.deleted += Int64(live.deleted.count)
         var group = RowGroup(fields: fields)
         var count: Int64 = 0
+        // The leaders do not list these records, whose rows go with the next commit.
+        let deleted: OffsetRuns = inspection.topic?.deletedRows.runs ?? OffsetRuns()
         for index in stored.rowGroups.indices {
             group.removeAll()
             try stored.read(rowGroup: index, into: &group)
@@ -110,6 +112,10 @@ final class Verification {
             {
                 count += 1
                 guard isCounted, !live.deleted.contains(Int(count) - 1) else { continue }
+                guard
+                    !deleted.contains(
+                        offset, of: Int32(clamping: partition), epoch: Int32(clamping: epoch))
+                else { continue }
                 if offset < 0 || partition < 0 { others.added += 1 }
                 rows.add(row: offset, of: Int32(clamping: partition), in: Int32(clamping: epoch))
             }

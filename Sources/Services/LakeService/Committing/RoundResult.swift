@@ -78,6 +78,13 @@ struct RoundResult: Sendable {
         counts.rows = change.added.reduce(0) { $0 &+ $1.rowCount }
         counts.bytes = change.added.reduce(0) { $0 &+ $1.byteCount }
     }
+
+    /// Also replaces files of the table by copies that lack some of their rows.
+    mutating func replace(_ old: [DataFile], by new: [DataFile]) {
+        change.removed += old
+        change.added += new
+        change.replacesRows = change.replacesRows || !old.isEmpty
+    }
 }
 
 extension TableMetadata {

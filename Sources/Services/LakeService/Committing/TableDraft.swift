@@ -341,8 +341,10 @@ struct TableDraft {
         let warning = columnWarning(on: lake.broker)
         let isAlone: Bool = external == nil
         let splitFields = columns.splitFields
+        let deletionsRevision: Int64 = metadata[.deletionsRevision]
         notes.withLock { [led] in
             $0.version = version
+            $0.deletionsRevision = deletionsRevision
             $0.splitFields = splitFields
             $0.lacksDefaults = lacksDefaults
             $0.fillsDefaults = lacksDefaults && isAlone && led.settings.isMaintained

@@ -22,6 +22,9 @@ extension TableMetadata {
         case expiredRows = "strom.expired.rows"
         /// Rows that `strom lake delete` has removed.
         case erasedRows = "strom.erased.rows"
+        /// Rows that statements have deleted, and the revision of `DeletedRows` up to which no file has any.
+        case deletedRows = "strom.deleted.rows"
+        case deletionsRevision = "strom.deletions.revision"
         /// The sequence number of the last erasure's seal, by which a copy learns of it after its purge has ended.
         case lastErasure = "strom.last.erasure"
         /// 1 if rows were erased from the topic's last table.

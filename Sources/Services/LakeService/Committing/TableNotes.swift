@@ -15,6 +15,8 @@ struct TableNotes: Sendable {
     var settings: LakeTableConfiguration?
     /// The next time at which a snapshot of that version expires, or its objects are due for deletion.
     var expiry: Timestamp?
+    /// The revision of the deleted rows that this version has followed.
+    var deletionsRevision: Int64 = 0
     /// Whether the committer is one of ``DetachedTables``, which raise an alert only while they owe a purge.
     var isResting: Bool = false
     /// When the next purge of erased rows is due.

@@ -29,7 +29,11 @@ extension TableSync {
             return false
         }
         if led.table == nil, lake.store.catalog == nil { try await checkOtherBrokers() }
-        let reports = try await lake.listOffsets(of: led.topic, from: led.table?.pointer)
+        var reports: [PartitionReport]
+        repeat {
+            deleted = lake.broker.image.topics[topicID]?.deletedRows ?? deleted
+            reports = try await lake.listOffsets(of: led.topic, from: led.table?.pointer)
+        } while lake.broker.image.topics[topicID]?.deletedRows.revision ?? 0 > deleted.revision
         note(reports.lazy.compactMap(\.fault).first)
         // An external catalog may have gone back to a backup, so a flush does not trust the pointer.
         let asksAll = isUrgent && led.table?.outsideName != nil
@@ -57,6 +61,7 @@ extension TableSync {
         let isKnown =
             known.version == led.table?.pointer.version && known.settings == led.settings
             && known.settle(led.table?.pointer.positions ?? []) == nil
+            && (known.deletionsRevision >= deleted.shownRevision || led.shape.isUpsert)
             && known.settledEvents != known.divergence?.count
             && !known.isJoinDue(of: known.splitFields, on: lake.broker.image)
             && !(isUrgent && (!led.partsOfNewestSchema.isEmpty || led.hasDeclaredColumns))

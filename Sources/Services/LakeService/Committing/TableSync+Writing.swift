@@ -40,6 +40,7 @@ extension TableSync {
         request.order.keyMode = draft.led.settings.key
         request.order.valueMode = draft.led.settings.value
         request.order.isUrgent = isUrgent
+        request.deletionsRevision = deleted.shownRevision
         let topic = draft.led.topic
         let firstEnds = draft.metadata.firstEnds
         let wanted = goals.map {

@@ -41,6 +41,8 @@ final class TableSync {
     var goals: [PartitionReport] = []
     /// Where the logs begin and end, for a new table.
     var bounds: [PartitionReport] = []
+    /// The deleted rows as they were while the leaders told those ends.
+    var deleted: DeletedRows = DeletedRows()
     var firstSchemas: FirstSchemas = FirstSchemas()
     var result: Result = Result()
     /// The schemas that split a field, whose columns the next round adds and joins in one commit.
@@ -102,6 +104,7 @@ final class TableSync {
             if draft.led.topic.definition.state.hadErasures {
                 draft.metadata[.earlierErasures] = 1
             }
+            draft.metadata[.deletionsRevision] = deleted.shownRevision
             let change = TableChange(offsets: starts.map(\.nextOffset.rawValue))
             return try await commit(change, to: draft, at: starts, LakeCounts())
         }
@@ -117,12 +120,13 @@ final class TableSync {
             return try await join(draft, plainJSON)
         }
         splittingUses = []
+        holdBackReplacement(from: draft)
         let answers = try await writeFiles(for: draft, from: pointer)
         guard answers.allSatisfy({ $0.fault == nil }) else {
             abandon(answers, of: draft)
             return .round
         }
-        let round = try RoundResult(answers.map(\.response), of: draft, after: pointer)
+        var round = try RoundResult(answers.map(\.response), of: draft, after: pointer)
         let memory = HeldMemory(in: lake.context.memory)
         memory.byteCount = round.change.added.reduce(0) { $0 + $1.statisticsByteCount }
         defer { memory.byteCount = 0 }
@@ -139,13 +143,14 @@ final class TableSync {
                 draft = evolved
             }
         }
+        if !round.change.added.isEmpty { noteScattering(round, draft) }
+        try await removeDeletedRows(from: &draft, in: &round)
         guard round.hasMoved || !round.change.added.isEmpty || draft.hasChanged else {
             draft.keep()
             guard splittingUses.isEmpty else { return .round }
             note(goals.first.map { .transient("partition \($0.index) does not advance") })
             return .end
         }
-        if !round.change.added.isEmpty { noteScattering(round, draft) }
         draft.count(round, after: pointer)
         return try await commit(round.change, to: draft, at: round.positions, round.counts)
     }

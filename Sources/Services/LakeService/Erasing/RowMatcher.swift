@@ -24,6 +24,20 @@ struct RowMatcher {
 
     /// - Throws: if the condition is invalid, or the table cannot answer it.
     init(_ request: AskLakeRequest.Deletion, for draft: TableDraft, in lake: Lake) async throws {
+        let options: MaskingDecoder.Options = try await Self.options(
+            for: request, of: draft.led.table?.topicName ?? "", draft.led.overrides, in: lake)
+        self.draft = draft
+        memory = HeldMemory(in: lake.context.memory)
+        paths = options.filter?.paths ?? []
+        filter = RowFilter(options, for: draft.columns)
+        if let objection { throw LakeError(.invalidRequest, objection) }
+    }
+
+    /// Returns the condition of a deletion, with how a topic's records are decoded for it.
+    static func options(
+        for request: AskLakeRequest.Deletion, of topic: String, _ overrides: [String: String],
+        in lake: Lake
+    ) async throws -> MaskingDecoder.Options {
         let now = Timestamp(rawValue: max(request.nowMs, 0))
         var options = MaskingDecoder.Options()
         do throws(FilterError) {
@@ -33,8 +47,7 @@ struct RowMatcher {
         } catch {
             throw LakeError(.invalidRequest, "the condition has a mistake \(error)")
         }
-        let formats = TopicFormats(
-            of: draft.led.table?.topicName ?? "", settings: draft.led.overrides)
+        let formats = TopicFormats(of: topic, settings: overrides)
         options.keyFormat = KeyFormat(rawValue: request.keyFormat) ?? formats.keyFormat
         if let registry = lake.broker.service(RegistryService.self) {
             let schemas = try await lake.runner.result { registry.schemas(on: lake.broker, $0) }
@@ -45,11 +58,7 @@ struct RowMatcher {
                 options.schemas[part] = formats.schemas(of: part, schemas.catalog)
             }
         }
-        self.draft = draft
-        memory = HeldMemory(in: lake.context.memory)
-        paths = options.filter?.paths ?? []
-        filter = RowFilter(options, for: draft.columns)
-        if let objection { throw LakeError(.invalidRequest, objection) }
+        return options
     }
 
     private var objection: String? {

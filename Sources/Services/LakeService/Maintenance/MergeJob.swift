@@ -8,7 +8,7 @@ import Syscalls
 
 /// Copies the rows of small files into larger ones, without the deleted rows and with the missing defaults, and commits that as one change.
 ///
-/// Retention and erasures use it to write files again without some rows. Each step copies at most one row group, so other tables get the threads in between.
+/// Retention, deletions and erasures use it to write files again without some rows. Each step copies at most one row group, so other tables get the threads in between.
 final class MergeJob {
     /// A merge in the table, or in the draft's history with this index.
     typealias Piece = (merge: FileMerge, history: Int?)
@@ -84,17 +84,23 @@ final class MergeJob {
         }
         stored = draft.columns.withFormer
         formerLeaves = draft.columns.formerLeaves
+        _ = try await rewrite(files)
+        // The copies have all defaults, and the property may name a former column.
+        for member in draft.members { draft[member].properties[MissingDefaults.propertyName] = nil }
+        return try await draft.commit(change)
+    }
+
+    /// Does all merges, however long that takes, and returns the draft to which the caller commits ``change``.
+    func rewrite(_ merges: [Piece]) async throws -> TableDraft {
         do {
-            while finishedCount < files.count {
-                try await lake.jobs.withPermit { try await write(files[finishedCount...]) }
+            while finishedCount < merges.count {
+                try await lake.jobs.withPermit { try await write(merges[finishedCount...]) }
             }
         } catch let error as LakeError {
             draft.discard(change.added)
             throw error
         }
-        // The copies have all defaults, and the property may name a former column.
-        for member in draft.members { draft[member].properties[MissingDefaults.propertyName] = nil }
-        return try await draft.commit(change)
+        return draft
     }
 
     private func write(_ merges: ArraySlice<Piece>) async throws {

@@ -1,5 +1,5 @@
 import ClusterMetadata
-import Configuration
+package import Configuration
 import Iceberg
 import KafkaProtocol
 package import LakeColumns
@@ -20,6 +20,8 @@ package final class TableSnapshot {
     ///
     /// What it throws ends the reading.
     package var reserve: (Int) throws -> Void = { _ in }
+    /// The records whose rows it does not give, although its files may still have them.
+    package var deletedRows: OffsetRuns = OffsetRuns()
     private let pointer: LakeTable.Pointer
     private let isExternal: Bool
     private let folder: TableFolder
@@ -60,6 +62,9 @@ package final class TableSnapshot {
         isExternal = table.outsideName != nil
         known = lake.fileOffsets
     }
+
+    /// The revision of the topic's deleted rows up to which no file has any.
+    package var deletionsRevision: Int64 { metadata[.deletionsRevision] }
 
     /// Whether the log has deleted records before the table had them, so that a gap in its offsets may be a loss.
     package var hasLostOffsets: Bool { metadata[.lostOffsets] > metadata[.compactedOffsets] }
@@ -183,6 +188,18 @@ package final class TableSnapshot {
         where try offsets(of: partition, in: file, ifAmong: wanted) != nil {
             try forEachGroup(of: file) { live, partitions, offsets in
                 let size: Int = live.byteCount / max(1, offsets.count) + 2 * rows.leaves.count
+                var live: LiveRows = live
+                if !deletedRows.isEmpty {
+                    var gone: [Int] = []
+                    try live.forEachID { row, id in
+                        if deletedRows.contains(
+                            id.offset, of: partition, epoch: Int32(clamping: id.epoch))
+                        {
+                            gone.append(row)
+                        }
+                    }
+                    for row in gone { live.delete(row) }
+                }
                 for row in live.numbers
                 where partitions[row] == partition && wanted ~= offsets[row]
                     && isWanted(offsets[row])
@@ -315,7 +332,7 @@ package final class TableSnapshot {
     }
 
     private func forEachGroup(
-        of file: DataFile, _ body: (LiveRows, _ partitions: [Int64], _ offsets: [Int64]) -> Void
+        of file: DataFile, _ body: (LiveRows, _ partitions: [Int64], _ offsets: [Int64]) throws -> Void
     ) throws {
         let files: [DataFile] = try listing().files
         var live: LiveRows = try open(file)
@@ -324,7 +341,7 @@ package final class TableSnapshot {
             try reserve(files.count * Self.fileBytes + rowCount * Self.placeBytes)
             var places: RowGroup = RowGroup(fields: Self.placeFields)
             try live.readAll(into: &places)
-            body(live, places.integers(of: 0), places.integers(of: 1))
+            try body(live, places.integers(of: 0), places.integers(of: 1))
             live.advance()
         }
     }

@@ -46,6 +46,11 @@ struct CommittedRecords {
     /// The keys that it does not have had left the partition before the table was made.
     private let keyFilter: PartitionKeyFilter?
 
+    /// The records that statements have deleted, which it does not show.
+    private var deleted: OffsetRuns
+    /// The offsets whose absence from the log is therefore no loss.
+    private let deletedOffsets: RangeSet<Int64>
+
     /// A page is what one step reads and holds; this is Kafka's default for `max.partition.fetch.bytes`.
     static let pageBytes = 1 << 20
 
@@ -61,6 +66,9 @@ struct CommittedRecords {
         needsOnlyLatest = shape.isUpsert && shape.histories.isEmpty && !shape.unwraps
         owed = request.firstEnd..<request.firstEnd
         let image: TopicImage? = broker.image.topics[topic]
+        deleted = image?.deletedRows.runs ?? OffsetRuns()
+        deletedOffsets = deleted.offsets(
+            of: request.index, lossCount: image?.partition(request.index)?.lossCount ?? 0)
         skippedEnd = Offset(rawValue: request.copiedEnd)
         copiedEnd = image?.copiedEnd(of: request.index) ?? .zero
         keyFilter = image?.scaling.flatMap { scaling in
@@ -106,6 +114,9 @@ struct CommittedRecords {
         // The last copied batch tells the epoch in which the table begins.
         if next < skippedEnd { position.move(to: skippedEnd.advanced(by: -1), behind: .none) }
     }
+
+    /// Makes it show the records of deleted rows too, which consumers still get.
+    mutating func showDeletedRecords() { deleted = OffsetRuns() }
 
     private var next: Offset { position.nextOffset }
 
@@ -160,9 +171,12 @@ struct CommittedRecords {
 
     /// Notes offsets that the table cannot get; a report has one gap.
     private mutating func skip(to start: Offset) throws(LakeError) -> Outcome {
-        guard findings.gapEnd == 0 else { throw .transient("its records are being deleted") }
-        findings.gapStart = next.rawValue
-        findings.gapEnd = start.rawValue
+        let firstLost: Int64 = deletedOffsets.firstGap(from: next.rawValue)
+        if firstLost < start.rawValue {
+            guard findings.gapEnd == 0 else { throw .transient("its records are being deleted") }
+            findings.gapStart = firstLost
+            findings.gapEnd = start.rawValue
+        }
         position.move(to: start, behind: position.lastEpoch)
         hasAdvanced = true
         return .more
@@ -185,6 +199,7 @@ struct CommittedRecords {
         }
         let owed = owed
         let keyFilter: PartitionKeyFilter? = keyFilter
+        let (deleted, partition): (OffsetRuns, Int32) = (deleted, findings.index)
         var shown: RecordBatchHeader = header
         if header.baseOffset < copiedEnd { shown.leaderEpoch = LeaderEpoch(rawValue: 0) }
         func countAbsent(before end: Offset) {
@@ -195,7 +210,11 @@ struct CommittedRecords {
             try batch.forEachRecord(taking: hold) { record in
                 let offset = header.baseOffset.advanced(by: record.offsetDelta)
                 guard offset >= unseen else { return true }
-                isWhole = keyFilter?.has(record) == false || take(record, shown)
+                isWhole =
+                    keyFilter?.has(record) == false
+                    || deleted.contains(
+                        offset.rawValue, of: partition, epoch: header.leaderEpoch.rawValue)
+                    || take(record, shown)
                 guard isWhole else { return false }
                 countAbsent(before: offset)
                 unseen = offset.advanced(by: 1)

@@ -1,5 +1,6 @@
 import ClusterBroker
 import ClusterMetadata
+import Configuration
 import Encoding
 import Iceberg
 import KafkaMessages
@@ -62,6 +63,10 @@ final class WriteJob {
         guard now < end else {
             throw .transient("broker \(lake.broker.nodeID) is busy with other tables")
         }
+        guard
+            request.deletionsRevision <= lake.broker.image.topics[request.topicId]?.deletedRows
+                .revision ?? 0
+        else { throw .transient("broker \(lake.broker.nodeID) has not seen its deleted rows") }
         guard let json = JSON(reading: order.spec),
             let spec = try? PartitionSpec(json: json, fields: columns.fields)
         else {

@@ -22,6 +22,8 @@ final class MetadataBackupWriter: Sendable {
     private let jobs: TierJobs
     private let log: Log
     private let pages = Lock(WrittenPages())
+    /// The sum of all tables' revisions of deleted rows at the last attempt, and the last image that was compared with it.
+    private let deletions: Lock<(sum: Int64, offset: Offset)> = Lock((0, .none))
     private let watch = Lock(MetadataBackupWatch())
 
     init(_ tier: Tier, _ history: HistoryCheck, _ jobs: TierJobs, _ log: Log) {
@@ -43,10 +45,28 @@ final class MetadataBackupWriter: Sendable {
         history.repeatIfFailed()
         jobs.run(.catalog) { [weak broker, self] in
             guard let broker else { return }
+            let sum: Int64 = Self.deletionsSum(in: broker.image)
+            deletions.withLock { $0.sum = sum }
             var written = pages.withLock { $0 }
             write(&written, for: broker)
             pages.withLock { [written] in $0 = written }
         }
+    }
+
+    /// Writes the pages early if rows were deleted, which a restore would otherwise bring back.
+    func writeAfterDeletions(for broker: BrokerCore, now: Timestamp) {
+        let image: MetadataImage = broker.image
+        guard broker.controller.isActive, deletions.withLock({ $0.offset }) != image.offset else {
+            return
+        }
+        guard Self.deletionsSum(in: image) == deletions.withLock({ $0.sum }) else {
+            return write(for: broker, now: now)
+        }
+        deletions.withLock { $0.offset = image.offset }
+    }
+
+    private static func deletionsSum(in image: MetadataImage) -> Int64 {
+        image.topics.all.reduce(0) { $0 &+ ($1.definition.state.deletedRows?.shownRevision ?? 0) }
     }
 
     private func write(_ written: inout WrittenPages, for broker: BrokerCore) {

@@ -80,7 +80,7 @@ export function show(view, name, tab = "records") {
     acceptDrops(view, name, mayLoad);
     return showTabs(view, path`#/topics/${name}`, tab, load, {
         Records: () => browser ??= browse(view, name, () => !topic.internal && may("WRITE")),
-        Table: () => rows ??= showRows(view, name, mayLoad),
+        Table: () => rows ??= showRows(view, name, mayLoad, () => may("DELETE")),
         Keys: () => (keys ??= lookUp(view, name, () => topic.configs?.["strom.index"]))(),
         Partitions: () => () => partitionsTable(view, topic),
         Groups: () => groupsTable(view, name),

@@ -11,6 +11,7 @@ import { consentToSums } from "../records/sums.js";
 import { ask } from "../ui/dialog.js";
 import { check, field } from "../ui/form.js";
 import { notice, row, toast } from "../ui/parts.js";
+import { deletion } from "./delete.js";
 import { textOf } from "./file.js";
 import { rowsGrid, typeName } from "./grid.js";
 import { listed, readingFields, readingOptions } from "./reading.js";
@@ -23,6 +24,7 @@ import { listed, readingFields, readingOptions } from "./reading.js";
  * @property {string[]} key
  * @property {string[] | null} partialColumns those of the file, if the table's others keep their values
  * @property {Api.DeclaredColumn[]} widen those that the table lacks, or has too narrow
+ * @property {string} [filter] the condition of the rows that the file replaces
  * @property {string[]} notes
  * @property {string[]} rows the JSON of each
  * @property {number[]} lines
@@ -50,11 +52,11 @@ async function parse(topic, values) {
     };
     const text = await (await request("POST", path`topics/${topic}/file/preview`, { body })).text();
     if (find(INPUT)?.files?.[0] !== file) throw new Error("The file has changed. Press Preview again.");
-    return { ...JSON.parse(text), topic, rows: pieces(members(text).rows) };
+    return { ...JSON.parse(text), topic, filter: values.replaced || undefined, rows: pieces(members(text).rows) };
 }
 
 /** @param {Preview} preview */
-async function shown({ topic, exists, columns, key, partialColumns, widen, notes, rows }) {
+async function shown({ topic, exists, columns, key, partialColumns, widen, filter, notes, rows }) {
     const described = columns.map((each) => ({
         name: each.name,
         type: typeName(each),
@@ -65,6 +67,10 @@ async function shown({ topic, exists, columns, key, partialColumns, widen, notes
     const consent = exists && await consentToSums(topic);
     const verb = partialColumns ? "changes" : "replaces";
     const replaces = exists && key.length > 0 && !consent ? [`Each ${verb} the row of its key.`] : [];
+    if (filter && exists) {
+        const { deleted } = await deletion(topic, { filter, dryRun: true });
+        replaces.push(`They take the place of ${plural(deleted ?? 0, "row")}.`);
+    }
     const widened = widen.map((each) => `The table gets the column ${each.name} as ${typeName(each)}.`);
     return [
         notice("info", title, [...replaces, ...widened, ...notes].map((note) => h("p", {}, note))),
@@ -75,7 +81,7 @@ async function shown({ topic, exists, columns, key, partialColumns, widen, notes
 
 /** @param {Preview} preview @param {Progress} progress */
 async function write(preview, { signal, say }) {
-    const { topic, exists, columns, key, partialColumns, widen, rows, lines } = preview;
+    const { topic, exists, columns, key, partialColumns, widen, filter, rows, lines } = preview;
     let { transaction } = await call("POST", "imports", { query: { timeoutMs: "max" } });
     /** @param {boolean} commit */
     const end = (commit) => call("POST", "imports/end", { body: { transaction, commit } });
@@ -102,7 +108,7 @@ async function write(preview, { signal, say }) {
             const rest = JSON.stringify({ transaction, columns: partialColumns ?? undefined });
             const body = `{"rows":[${changes}],${rest.slice(1)}`;
             /** @type {Api.ProducedRecords} */
-            const result = await call("POST", path`topics/${topic}/rows`, { body });
+            const result = await call("POST", path`topics/${topic}/rows`, { body, query: { filter } });
             transaction = result.transaction ?? transaction;
             if (result.warning && !sent) toast(result.warning);
             const failed = result.records.findIndex((record) => !record.written);
@@ -124,7 +130,8 @@ async function write(preview, { signal, say }) {
             `Nothing was loaded. ${rest || error instanceof Failure && error.advice || ""}`,
         );
     }
-    const { warning } = await end(true).catch((error) => {
+    const { warning } = await (filter ? deletion(topic, { filter, transaction }) : end(true)).catch(async (error) => {
+        if (await end(false).then(() => true, () => false)) throw error;
         throw new Failure(
             503,
             error.message,
@@ -150,6 +157,7 @@ export function loadFile(topic) {
                 field("Primary key", "key", { placeholder: topic ? "the table's" : "none", hint: "--primary-key" }),
                 field("Types", "types", { placeholder: "zip=string, price=double", hint: "--type" }),
             ),
+            topic && field("Replace the rows that meet", "replaced", { placeholder: "none", hint: "--replace-where" }),
             readingFields(),
         ],
         preview: async (values) => shown(preview = await parse(topic ?? values.name, values)),

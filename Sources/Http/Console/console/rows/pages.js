@@ -11,13 +11,14 @@ import { members, pieces } from "../lib/json.js";
  * @param {Api.TopicTable} table @param {string | undefined} filter @param {AbortSignal} signal
  * @returns {AsyncGenerator<Rows>}
  */
-export async function* pages({ topic, topicId, key, partitions, warnings }, filter, signal, most = Infinity) {
+export async function* pages(table, filter, signal, most = Infinity) {
+    const { topic, topicId, key, partitions, warnings } = table, revision = table.deletions?.revision.toString();
     const columns = new Set(), known = new Set(warnings);
     // A download has no place for the notice that rows are missing.
     const badRecords = most < Infinity ? "skip" : "fail";
     let skipped = 0;
     for (const { partition, startOffset, endOffset: to, logVersion: first } of partitions) {
-        const fixed = { format: "json", variants: "json", topicId, filter, to, badRecords, maxWaitMs: 500 };
+        const fixed = { format: "json", variants: "json", topicId, revision, filter, to, badRecords, maxWaitMs: 500 };
         let from = Math.min(startOffset, to), logVersion = first ?? "";
         do {
             const limit = most < Infinity && most, snapshotOffset = key.length > 0 && to;

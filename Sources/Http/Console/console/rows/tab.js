@@ -7,6 +7,7 @@ import { count, plural } from "../lib/format.js";
 import { valuesOf } from "../ui/form.js";
 import { action, button, dim, empty, failure, link, notice, row } from "../ui/parts.js";
 import { PAGE_ROWS } from "../ui/table.js";
+import { deleteRows, truncate } from "./delete.js";
 import { downloadRows } from "./download.js";
 import { rowsGrid, typeName } from "./grid.js";
 import { loadFile } from "./load.js";
@@ -30,11 +31,12 @@ function described({ columns, key }, name) {
 }
 
 /** @param {Api.TopicTable} table */
-function summary({ key, writeTo, columns, retention }) {
+function summary({ key, writeTo, columns, retention, deletions }) {
     const masked = columns.filter((column) => column.masked && column.part).map((column) => column.name);
     return dim(
         key.length ? `Primary key: ${key.map(unprefixed).join(", ")}.` : "No primary key: each record is a row.",
         ` It keeps its rows ${retention.text}.`,
+        !!deletions?.offsets && ` Consumers still get about ${plural(deletions.offsets, "record")} of deleted rows.`,
         writeTo && [" Merged from its input ", link("topics", writeTo), "."],
         masked.length > 0 && ` Masked, and so left out: ${masked.join(", ")}.`,
     );
@@ -43,9 +45,9 @@ function summary({ key, writeTo, columns, retention }) {
 /**
  * Begins to read, and returns what draws the result. The rows are read again only when the user asks,
  * because the broker may have to read a whole partition for them.
- * @param {View} view @param {string} topic @param {() => boolean} mayWrite
+ * @param {View} view @param {string} topic @param {() => boolean} mayWrite @param {() => boolean} mayDelete
  */
-export function showRows(view, topic, mayWrite) {
+export function showRows(view, topic, mayWrite, mayDelete) {
     /** @type {Api.TopicTable | undefined} */
     let table;
     /** @type {Rows} */
@@ -112,6 +114,10 @@ export function showRows(view, topic, mayWrite) {
                 button("Refresh", () => read(most)),
                 button("Download", () => downloadRows(topic, view.query.filter)),
                 mayWrite() && action("Load a file", () => loadFile(topic)),
+                known?.deletions?.allowed && mayDelete() && [
+                    action("Delete rows", () => deleteRows({ refresh: () => read(most) }, topic, view.query.filter)),
+                    action("Truncate", () => truncate({ refresh: () => read(most) }, topic)),
+                ],
             ]),
         );
         return [

@@ -16,7 +16,7 @@ VALUE = "__value"
 
 
 class Erasures(NamedTuple):
-    """The count of a table's erased rows, and the sequence number of the last erasure, which may have removed no whole row."""
+    """The count of a table's erased and deleted rows, and the sequence number of the last erasure, which may have removed no whole row."""
 
     rows: int = 0
     sequence: int = 0
@@ -25,7 +25,8 @@ class Erasures(NamedTuple):
     def of(table: Any) -> Erasures:
         # Earlier releases of the broker name an erasure only until its purge has ended.
         sequences = [purge["before"] for purge in json.loads(table.properties.get("strom.purges", "[]"))]
-        return Erasures(int(table.properties.get("strom.erased.rows", 0)), max([int(table.properties.get("strom.last.erasure", 0)), *sequences]))
+        rows: int = sum(int(table.properties.get(name, 0)) for name in ("strom.erased.rows", "strom.deleted.rows"))
+        return Erasures(rows, max([int(table.properties.get("strom.last.erasure", 0)), *sequences]))
 
     def exceed(self, followed: Erasures) -> bool:
         return self.rows > followed.rows or self.sequence > followed.sequence

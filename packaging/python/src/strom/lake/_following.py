@@ -133,6 +133,7 @@ class Follower:
     def _count(self, position: Position, table: Any, passed: int) -> Counts:
         """`passed` rows of the table's files lie before the position. Rows that were erased on purpose are not missed."""
         expired, erased, lost = (int(table.properties.get(f"strom.{name}", 0)) for name in ("expired.rows", "erased.rows", "lost.offsets"))
+        erased += int(table.properties.get("strom.deleted.rows", 0))
         counts, topic = Counts(passed + expired + erased, expired, lost), self._source.topic
         known = position.counts or counts
         missed = min(counts.passed - known.passed, expired - known.expired)
