@@ -38,7 +38,8 @@ struct MirroredDeletions {
     ) -> [String] {
         var deletions: MirroredDeletions = MirroredDeletions(from: source, to: target)
         deletions.read(topics)
-        let unsettled: [String] = deletions.due.filter { $1.rows.pending != nil }.keys.sorted().map {
+        let unsettled: [String] = deletions.due.filter { $1.rows.pending != nil }.keys.sorted().map
+        {
             "rows of topic \($0) are being replaced in the other cluster"
         }
         return unsettled + Set(deletions.write(onlyCompares: onlyCompares).values).sorted()

@@ -34,7 +34,9 @@ enum MirroredTable {
             }
         }
         let starts: [PartitionName: FoundOffset] = try source.offsets(.beginning, of: ofLake)
-        for (name, trimmed) in Dictionary(grouping: starts.filter { $1.offset > .zero }, by: \.key.topic) {
+        for (name, trimmed) in Dictionary(
+            grouping: starts.filter { $1.offset > .zero }, by: \.key.topic)
+        {
             // After a TRUNCATE, the lake table has no such rows either.
             let deleted: OffsetRuns = try source.deletedRows(of: name).runs
             guard

@@ -45,8 +45,9 @@ extension OpenTable {
         try call.requireThread()
         let range: Range<Offset> = Offset(rawValue: offset)..<Offset(rawValue: offset + 1)
         var isShown: Bool = false
-        _ = try read(fetch(partition, from: range.lowerBound, maxBytes: 1), in: range, of: partition)
-        { _, _ in
+        _ = try read(
+            fetch(partition, from: range.lowerBound, maxBytes: 1), in: range, of: partition
+        ) { _, _ in
             isShown = true
             return false
         }

@@ -20,7 +20,8 @@ extension PartitionRows {
         }
         // Deleted rows are no loss to a reader, even if their records are gone.
         if table.deleted != nil,
-            leaders.versions[Int(partition)].lossCount == table.topic.partition(partition)?.lossCount
+            leaders.versions[Int(partition)].lossCount
+                == table.topic.partition(partition)?.lossCount
         {
             let live: Int64 = table.deletedOffsets(of: partition).firstGap(from: first.rawValue)
             range = min(Offset(rawValue: live), range.upperBound)..<range.upperBound

@@ -116,7 +116,9 @@ struct RowSearch {
             count += own.count
         }
         let isLakeClean: Bool =
-            try table.deleted.map { try table.snapshot()?.deletionsRevision ?? .max >= $0.shownRevision }
+            try table.deleted.map {
+                try table.snapshot()?.deletionsRevision ?? .max >= $0.shownRevision
+            }
             ?? true
         return FoundRows(
             runs: OffsetRuns(layers), count: readsAll ? count : nil,

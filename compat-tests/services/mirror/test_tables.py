@@ -44,3 +44,23 @@ def test_a_table_gets_no_copy_that_would_lack_its_columns_or_its_oldest_rows():
         assert rows(target, "whole", "id") == ([(1,), (2,)], "")
         finish(source.broker, target.broker, "whole")
         assert rows(target, "whole", "id") == ([(1,), (2,)], "")
+
+
+def test_deleted_rows_do_not_come_back_after_a_failover():
+    def load(api, text, *options):
+        strom(api.broker, "table", "load", "t", "-", *options, text=f"day,n\n{text}\n")
+
+    with served() as source, served() as target:
+        load(source, "1,1\n2,2\n3,3", "--partitions", "2", "--config", "strom.lake=iceberg")
+        copy(source.broker, target.broker)
+        strom(source.broker, "table", "truncate", "t")
+        load(source, "1,4\n2,5\n3,6")
+        load(source, "1,7", "--replace-where", "day = 1")
+        copy(source.broker, target.broker)
+        assert rows(target, "t", "n") == ([(5,), (6,), (7,)], "")
+        assert "mirror's copy" in strom(target.broker, "table", "delete", "t", "--where", "day = 2", code=1)
+        # No record tells of this one, and the finish itself copies it.
+        strom(source.broker, "table", "delete", "t", "--where", "day = 2")
+        finish(source.broker, target.broker, "--force")
+        load(target, "2,8")
+        assert rows(target, "t", "n") == ([(6,), (7,), (8,)], "")

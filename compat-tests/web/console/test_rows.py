@@ -176,3 +176,20 @@ def test_a_table_is_widened_for_a_file_and_dropped_from_the_list(site, tab):
     tab.submit("Drop", {"Type narrow to confirm": "narrow"}, "Drop")
     tab.sees("Nothing matches")
     strom.write(site.url, "narrow", [{"id": "anew"}])
+
+
+def test_rows_of_a_table_without_a_key_are_replaced_deleted_and_truncated(site, tab):
+    strom.write(site.url, "days", [{"day": day, "n": 0} for day in (1, 2, 3)])
+    tab.open("topics/days/table")
+    tab.sees("3 rows")
+    drop(tab, "day.csv", b"day,n\n1,5\n")
+    tab.sees("1 row for the existing table days")
+    tab.fill({"Replace the rows that meet": "day = 1"})
+    tab.click("Preview")
+    tab.sees("They take the place of 1 row.")
+    tab.finish("Load")
+    tab.submit("Delete rows", {"Condition in SQL": "day = 2"}, "Preview", "Delete")
+    tab.sees("2 rows", "of deleted rows")
+    assert stored(site, "days") == [(1, 5), (3, 0)]
+    tab.submit("Truncate", {"Type days to confirm": "days"}, "Truncate")
+    tab.sees("No rows yet")

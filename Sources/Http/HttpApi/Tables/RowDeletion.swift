@@ -126,7 +126,9 @@ struct RowDeletion {
             return answer(deleted: found.count, written: written, warning: nil)
         }
         try store(new)
-        let warning: String? = try transaction.flatMap { replacement == nil ? nil : try commit($0, isFirstAttempt: true) }
+        let warning: String? = try transaction.flatMap {
+            replacement == nil ? nil : try commit($0, isFirstAttempt: true)
+        }
         call.log.info(
             replacement == nil ? "deleted rows" : "replaced rows",
             [
@@ -237,7 +239,9 @@ struct RowDeletion {
     /// Commits the transaction of a pending replacement and settles that, as far as an earlier call has not.
     ///
     /// - Returns: a warning if consumers do not get the new rows yet.
-    private func commit(_ transaction: ImportTransaction, isFirstAttempt: Bool = false) throws -> String? {
+    private func commit(_ transaction: ImportTransaction, isFirstAttempt: Bool = false) throws
+        -> String?
+    {
         func isPending(in rows: DeletedRows) -> Bool {
             rows.pending?.producerID == transaction.producerID
         }

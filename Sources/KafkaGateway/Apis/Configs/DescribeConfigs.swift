@@ -69,7 +69,8 @@ package enum DescribeConfigs: Api {
                 config($0, request)
             }
             // A mirror learns with one request which tables have deleted rows.
-            if kind == .topic, resource.configurationKeys?.contains(DeletedRows.revisionName) == true,
+            if kind == .topic,
+                resource.configurationKeys?.contains(DeletedRows.revisionName) == true,
                 let rows = context.image.definition(of: resource.resourceName).state.deletedRows
             {
                 configs.append(

@@ -26,7 +26,10 @@ struct ErasedRecords {
     private static let maxNamed: Int = 4
 
     /// Has the leaders search the topic's log.
-    init(of deletion: AskLakeRequest.Deletion, in leaders: TopicLeaders, isKeyed: Bool, _ lake: LakeClient)
+    init(
+        of deletion: AskLakeRequest.Deletion, in leaders: TopicLeaders, isKeyed: Bool,
+        _ lake: LakeClient
+    )
         throws
     {
         self.leaders = leaders
@@ -123,7 +126,8 @@ struct ErasedRecords {
                 return commandLine(
                     "topic delete-records", "\(name):\($0.partition)", options: " --before \(end)")
             }
-        return "\(fact); to remove them with all older records, whose rows the lake table keeps, run "
+        return
+            "\(fact); to remove them with all older records, whose rows the lake table keeps, run "
             + commands.map { "`\($0)`" }.joined(separator: " and ")
     }
 }

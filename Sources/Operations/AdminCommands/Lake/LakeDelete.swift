@@ -133,7 +133,8 @@ struct LakeDelete: ParsableCommand {
             }
             let isKeyed: Bool = status.mode == "upsert"
             records = try ErasedRecords(
-                of: deletion, in: TopicLeaders(of: status.topic, by: client), isKeyed: isKeyed, lake)
+                of: deletion, in: TopicLeaders(of: status.topic, by: client), isKeyed: isKeyed, lake
+            )
             if !dryRun.isOn { try records?.hide() }
         } catch {
             let reason: String =

@@ -158,11 +158,13 @@ package struct LakeClient {
             ) { [request] broker, _ throws(ClientError) in
                 let response: AskLakeResponse = try broker.ask(request)
                 if response.errorCode == ErrorCode.leaderNotAvailable.rawValue {
-                    try client.check(response.errorCode, "partition \(partition)", response.errorMessage)
+                    try client.check(
+                        response.errorCode, "partition \(partition)", response.errorMessage)
                 }
                 return response
             }
-            guard let report = try checked(response, about: partition.topic)?.partitions.first else {
+            guard let report = try checked(response, about: partition.topic)?.partitions.first
+            else {
                 throw Failure.noTable(partition.topic)
             }
             runs += stride(from: 1, to: report.runs.count, by: 2).map {

@@ -135,7 +135,8 @@ struct RowImport: ~Copyable {
             answer = try target.api.json(
                 in: target.api.bytes(
                     "POST", target.api.path(isPreview ? "/rows/preview" : "/rows"),
-                    query: idQuery + (replacedFilter.map { [("filter", $0)] } ?? []), body: page.bytes.array,
+                    query: idQuery + (replacedFilter.map { [("filter", $0)] } ?? []),
+                    body: page.bytes.array,
                     headers: [("Prefer", "return=minimal")]))
         } catch let refusal
             as TableApi.Refusal

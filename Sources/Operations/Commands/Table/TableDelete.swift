@@ -35,7 +35,8 @@ struct TableDelete: ParsableCommand {
     func validate() throws {
         guard condition.allSatisfy(\.isWhitespace) else { return }
         throw ValidationError(
-            "--where needs a condition. `\(commandLine("table truncate", topic))` deletes all rows.")
+            "--where needs a condition. `\(commandLine("table truncate", topic))` deletes all rows."
+        )
     }
 
     func run() throws {

@@ -161,7 +161,8 @@ struct TableLoad: ParsableCommand {
             }
             if !dryRun.isOn {
                 deletedCount =
-                    try write(load, to: api, table, replaces: kept != nil, &progress) ?? deletedCount
+                    try write(load, to: api, table, replaces: kept != nil, &progress)
+                    ?? deletedCount
             } else if let replaceWhere, !load.isNew, load.neededColumns.isEmpty {
                 var rows: RowImport = try RowImport(
                     of: load.rowCount, setting: nil, to: api, inTransaction: false)
@@ -287,7 +288,9 @@ struct TableLoad: ParsableCommand {
         } while next != .null
     }
 
-    private func report(_ load: FileLoad, _ retention: JSON?, replaces: Bool, deleted: Int64?) throws {
+    private func report(_ load: FileLoad, _ retention: JSON?, replaces: Bool, deleted: Int64?)
+        throws
+    {
         let (isCreated, isReplaced) = (
             load.isNew && !dryRun.isOn && !replaces, replaces && !dryRun.isOn
         )

@@ -23,7 +23,7 @@ extension LakeCommands {
             ? "that needs strom.cluster.version \(DeletedRows.clusterLevel)"
             : lake.broker.image.closure?.sentence
                 ?? topic.objectionToDeletions(
-                under: lake.broker.configuration(of: topic), isErasure: true)?.reason
+                    under: lake.broker.configuration(of: topic), isErasure: true)?.reason
         if let objection { throw LakeError(.invalidRequest, objection) }
         // The caller's thread must not wait for the controller's disk.
         try await lake.runner.yield()

@@ -40,8 +40,9 @@ enum MatchListing {
         var failure: (any Error)?
         while true {
             decoder.beginFetch()
-            let outcome: CommittedRecords.Outcome = try records.read(holding: { held.byteCount = $0 })
-            { record, batch in
+            let outcome: CommittedRecords.Outcome = try records.read(holding: {
+                held.byteCount = $0
+            }) { record, batch in
                 let place: RecordPosition = RecordPosition(
                     offset: batch.baseOffset.advanced(by: record.offsetDelta),
                     timestamp: batch.timestamp(ofDelta: record.timestampDelta),

@@ -332,7 +332,8 @@ package final class TableSnapshot {
     }
 
     private func forEachGroup(
-        of file: DataFile, _ body: (LiveRows, _ partitions: [Int64], _ offsets: [Int64]) throws -> Void
+        of file: DataFile,
+        _ body: (LiveRows, _ partitions: [Int64], _ offsets: [Int64]) throws -> Void
     ) throws {
         let files: [DataFile] = try listing().files
         var live: LiveRows = try open(file)

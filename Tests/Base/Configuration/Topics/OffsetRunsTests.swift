@@ -7,12 +7,16 @@ struct OffsetRunsTests {
     }
 
     @Test func `runs merge across a change of leaders`() {
-        let runs = OffsetRuns([layer(epoch: 0, losses: 0, 0..<5), layer(epoch: 3, losses: 0, 5..<9)])
+        let runs = OffsetRuns([
+            layer(epoch: 0, losses: 0, 0..<5), layer(epoch: 3, losses: 0, 5..<9),
+        ])
         #expect(runs.layers == [layer(epoch: 3, losses: 0, 0..<9)])
     }
 
     @Test func `a run from before a loss names no later record`() {
-        let runs = OffsetRuns([layer(epoch: 2, losses: 0, 0..<5), layer(epoch: 4, losses: 1, 4..<9)])
+        let runs = OffsetRuns([
+            layer(epoch: 2, losses: 0, 0..<5), layer(epoch: 4, losses: 1, 4..<9),
+        ])
         #expect((0..<10).filter { runs.contains($0, of: 1, epoch: 3) } == [4, 5, 6, 7, 8])
         #expect((0..<10).filter { runs.contains($0, of: 1, epoch: 2) } == Array(0..<9))
         #expect(runs.offsets(of: 1, lossCount: 1) == RangeSet(4..<9))
