@@ -1,14 +1,11 @@
 """Rows of a merged table that expire by `strom.merge.expiry.ms`."""
 
 import json
-import os
 import re
 import shutil
 import signal
-import subprocess
 import time
 from pathlib import Path
-from unittest.mock import patch
 
 import pyarrow
 import pytest
@@ -19,6 +16,7 @@ from lib.cluster import until
 from lib.commands import run, said, strom
 from lib.keyed import rows, send
 from lib.mirror.steps import copy, finish
+from lib.programs import passes
 from lib.records import create, request, served, stored, write
 from lib.rows import EAGER, Topic, lake_of, tuples
 from lib.strom import Broker
@@ -206,19 +204,19 @@ def test_a_restored_table_waits_for_the_lost_changes(tmp_path):
 
 
 def test_a_clock_that_jumps_ahead_deletes_nothing(tmp_path):
-    ahead = tmp_path / "ahead.so"
-    subprocess.run(["cc", "-shared", "-fPIC", f"-DSECONDS={400 * 86400}", "-o", ahead, Path(__file__).with_name("ahead.c")], check=True)
+    passes("cc", "-shared", "-fPIC", f"-DSECONDS={400 * 86400}", "-o", library := tmp_path / "ahead.so", Path(__file__).with_name("ahead.c"))
     with Broker(SERVED) as broker:
-        create(api := Api(broker), "kept", 1, "strom.merge=last", f"{NAME}={DAY}")
+        create(api := Api(broker), "kept", 1, "strom.merge=first", f"{NAME}={DAY}")
         send(api, "kept", ("k", {}))
         broker.end()
-        with patch.dict(os.environ, LD_PRELOAD=str(ahead)):
-            api = Api(broker.start())
-        send(api, "kept", ("new", {}))
+        command = broker.command
+        broker.command = lambda: ["env", f"LD_PRELOAD={library}", *command()]
+        api = Api(broker.start())
+        # The first needs the index, as the scan does, and a step of the scan precedes the merging of the second.
+        for key in "new", "newer":
+            send(api, "kept", (key, {}))
+        assert keys(api, "kept") == ["k", "new", "newer"]
         assert int(dict(stored(api, "kept")[-1][4])["strom.changed"]) > now() + 399 * DAY
-        began = time.monotonic()
-        until(lambda: keys(api, "kept") != ["k", "new"] or time.monotonic() > began + 2, "several rounds of the scan")
-        assert keys(api, "kept") == ["k", "new"]
 
 
 def test_a_diskless_table_expires_its_rows_after_a_kill_and_a_lost_index(tmp_path):

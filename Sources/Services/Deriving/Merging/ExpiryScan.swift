@@ -79,11 +79,15 @@ final class ExpiryScan {
         if let postponed, postponed.changedMs <= limitMs {
             (next, changedMs, self.postponed) = (postponed.offset, .min, nil)
         }
-        guard changedMs <= limitMs, next < log.committedEnd else { return nil }
+        let nowMs: Int64 = context.wallTimeMs(on: runner.broker)
+        // A clock that is set back can put that row into the future.
+        guard changedMs <= limitMs || changedMs > nowMs + Self.maxSkewMs, next < log.committedEnd
+        else { return nil }
+        changedMs = .min
         pausedUntil = runner.now.advanced(byMilliseconds: Self.pauseMs)
         do {
             var page: Page = try read(
-                log, dueUpTo: limitMs, nowMs: context.wallTimeMs(on: runner.broker))
+                log, dueUpTo: limitMs, nowMs: nowMs)
             try await keepCurrentRows(of: &page, in: log, partition.index, of: table, runner)
             problem = nil
             if page.next > next, !page.isLast { pausedUntil = nil }
