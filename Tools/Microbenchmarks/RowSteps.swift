@@ -67,6 +67,7 @@ private struct FlatTable: WritableTable {
     let configuration: TopicConfiguration
     private(set) var columns: TableColumns = TableColumns(mapping: 2)
     private let schema: CompiledSchema
+    private let placer: KeyPlacer = KeyPlacer(partitionCount: 3, declared: .murmur2, KeyForms())
     private var plan: KeyPlan?
 
     private static let avro: String = """
@@ -105,9 +106,7 @@ private struct FlatTable: WritableTable {
     func supplier(of _: RecordPart) -> SubjectSupplier { SubjectSupplier() }
     func newestSchema(of _: RecordPart) -> CompiledSchema? { schema }
 
-    func keyPlan() -> (plan: KeyPlan, placer: KeyPlacer)? {
-        plan.map { ($0, KeyPlacer(partitionCount: 3, declared: .murmur2, KeyForms())) }
-    }
+    func keyPlan() -> (plan: KeyPlan, placer: KeyPlacer)? { plan.map { ($0, placer) } }
 
     func destinations(of _: [[JSON]]) -> (all: [[KeyPlacer.Destination]], warning: String?) {
         preconditionFailure("no key is looked up")
