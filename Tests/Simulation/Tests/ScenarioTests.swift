@@ -31,6 +31,12 @@ struct ScenarioTests {
         try DerivedWorld(seed: seed).run(steps: 16)
     }
 
+    /// The seed 3 is diskless.
+    @Test(arguments: 1..<5 as Range<UInt64>)
+    func `A copy passes the markers that its source has deleted`(seed: UInt64) throws {
+        try MirrorWorld(seed: seed).run(steps: 16)
+    }
+
     /// Even seeds merge, and a leader's recent rows must agree with its log through every fault.
     @Test(arguments: [2, 6] as [UInt64])
     func `A merged table equals its model`(seed: UInt64) throws {
