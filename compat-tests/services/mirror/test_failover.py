@@ -107,7 +107,7 @@ def test_a_merged_table_that_is_ahead_of_its_input_takes_new_changes(api):
         strom(standby.broker, "config", "set", "--topic", "sums__in", mark)
         copy(api.broker, standby.broker, code=1)
         assert [edges(standby.broker.bootstrap, topic)[1] for topic in ("sums", "sums__in")] == [2, 1]
-        fail_over(api.broker, standby.broker)
+        fail_over(api.broker, standby.broker, "sums", "sums__in")
         assert send(standby, "sums", ("k", {"n": 4})) == [{"n": 1}, {"n": 3}, {"n": 7}]
 
 
