@@ -78,9 +78,9 @@ final class MirroredCluster {
 
     /// Copies what has changed, and begins a checkpoint unless one is waiting; `afresh` drops that one.
     func update(afresh: Bool = false) throws {
-        try source.checkIsNoStandby(of: target)
         if afresh { pending = nil }
         began = (.now(), pending == nil ? .now() : began.checkpoint)
+        try source.checkIsNoStandby(of: target)
         let time: Timestamp = .now()
         findings.source = .init(id: try source.clusterID(), address: options.from)
         let standby: StandbyState = try StandbyState(target)
@@ -146,6 +146,7 @@ final class MirroredCluster {
         findings.gaps[.risks] = refusals
         findings.gaps[.settings] =
             topics.gaps + quotaGaps.losses + quotaGaps.doubts + exposure.doubts
+            + Set(deletionGaps.values).sorted()
         if !groupGaps.isInterrupted {
             findings.gaps[.offsets] = groupGaps.offsets.losses + groupGaps.offsets.doubts
             findings.gaps[.queues] = groupGaps.queues.losses + groupGaps.queues.doubts

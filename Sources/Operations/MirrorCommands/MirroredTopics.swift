@@ -24,23 +24,17 @@ struct MirroredTopics {
     private(set) var findings: [String: MirrorCheckpoints.Finding] = [:]
     /// The topics that the old cluster had then.
     private(set) var originals: Set<String> = []
-    private var differences: [String: [String]] = [:]
-    private var tableGaps: [String: [String]] = [:]
-    /// When the settings of a topic were compared last.
-    private var compared: [String: Instant] = [:]
-    private var delay: DeletionDelay
-
-    /// The interval between comparisons of a topic's settings, which have some kilobytes in each cluster.
-    private static let compareMs: Int64 = 60_000
+    private var followed: FollowedSettings
 
     init(from source: KafkaClient, to target: KafkaClient, deletionDelayMs: Int64 = 0) {
         self.source = source
         self.target = target
-        delay = DeletionDelay(milliseconds: deletionDelayMs)
+        followed = FollowedSettings(
+            from: source, to: target, delay: DeletionDelay(milliseconds: deletionDelayMs))
     }
 
     /// A sentence for each way in which a copy's settings or partitions could not follow its original.
-    var gaps: [String] { differences.sorted { $0.key < $1.key }.flatMap(\.value) }
+    var gaps: [String] { followed.differences.sorted { $0.key < $1.key }.flatMap(\.value) }
 
     /// Says for each topic what an update would do with it, and changes nothing.
     func preview(_ options: MirrorOptions) throws(ClientError) -> [(topic: String, outcome: String)]
@@ -79,25 +73,11 @@ struct MirroredTopics {
     ) throws(ClientError) -> [MirrorOverview.Topic] {
         // An update that fails halfway leaves the findings of the one before.
         var next: MirroredTopics = self
-        defer {
-            (differences, tableGaps, compared) = (next.differences, next.tableGaps, next.compared)
-            delay = next.delay
-        }
+        defer { followed = next.followed }
         let copies: [MirrorOverview.Topic] = try next.compare(
             options, standby, origin, notify, risks)
         self = next
         return copies
-    }
-
-    /// The settings that one update reads.
-    private struct Settings {
-        /// All of those topics that are due, in both clusters.
-        let originals: ConfigBatch
-        let copies: ConfigBatch
-        /// The schema validation of all originals.
-        let validation: ConfigBatch
-        let due: Set<String>
-        let standby: StandbyState
     }
 
     private mutating func compare(
@@ -113,7 +93,7 @@ struct MirroredTopics {
             !$1.isInternal && options.includes($0)
         }
         .sorted { $0.key < $1.key }.map(\.value)
-        let settings: Settings = try read(chosen, options, standby)
+        let settings: FollowedSettings.Reading = try followed.read(chosen, options, standby)
         let isFirst: Bool = !chosen.contains { present[$0.name ?? ""] != nil }
         var copies: [MirrorOverview.Topic] = []
         for topic in chosen {
@@ -132,7 +112,7 @@ struct MirroredTopics {
                 }
                 let own: [String] =
                     [Self.warning(aboutMovedKeysOf: topic)].compactMap { $0 }
-                    + tableGaps[name, default: []]
+                    + followed.tableGaps[name, default: []]
                 outdated += own
                 if let copy = present[name] {
                     entry.topicId = copy.topicId
@@ -160,12 +140,12 @@ struct MirroredTopics {
             findings[name] = (.waiting, copy, "")
             if try !follow(topic, with: present[name], settings, notify) {
                 entry.partitionCount = Int32(present[name]?.partitions.count ?? 0)
-                leaveOut(name, (.stopped, copy, differences[name]?.first ?? ""), notify)
+                leaveOut(name, (.stopped, copy, followed.differences[name]?.first ?? ""), notify)
             }
             copies.append(entry)
         }
         let names: Set<String> = Set(copies.map(\.name))
-        differences = differences.filter { names.contains($0.key) }
+        followed.differences = followed.differences.filter { names.contains($0.key) }
         return copies
     }
 
@@ -177,7 +157,7 @@ struct MirroredTopics {
             try StreamsTopics.has(name, in: source)
         else { return finding }
         let reset: String = "topic \(name) was created again by Kafka Streams, and is copied anew"
-        guard delay.hold(["\(copy.topicId)"], of: name).isEmpty else {
+        guard followed.delay.hold(["\(copy.topicId)"], of: name).isEmpty else {
             return (.replaced, finding.copy, reset + " after --delay-deletions")
         }
         try MirrorSide.new.needing("DELETE on topic \(name)") { () throws(ClientError) in
@@ -226,35 +206,6 @@ struct MirroredTopics {
                 notify("the other cluster has no topic \(name)")
             }
         }
-    }
-
-    /// Reads the settings of all topics at once, and finds the gaps of the tables among those that are due.
-    private mutating func read(
-        _ topics: [MetadataResponse.Topics], _ options: MirrorOptions, _ standby: StandbyState
-    ) throws(ClientError) -> Settings {
-        // Topics that are open get no settings.
-        let own: [MetadataResponse.Topics] = topics.filter {
-            !$0.isMergeInput
-                && (standby.topics[$0.name ?? ""] == nil || standby.copies[$0.name ?? ""] != nil)
-        }
-        let due: [MetadataResponse.Topics] = own.filter {
-            standby.topics[$0.name ?? ""] == nil || isDue($0.name ?? "")
-        }
-        let names: [String] = due.compactMap(\.name)
-        let settings: Settings = Settings(
-            originals: try ConfigBatch(nil, of: names, in: source, .old),
-            copies: try ConfigBatch(
-                nil, of: names.filter { standby.topics[$0] != nil }, in: target, .new),
-            validation: try ConfigBatch(
-                MirroredValidation.keys, of: own.compactMap(\.name), in: source, .old),
-            due: Set(names), standby: standby)
-        tableGaps.merge(
-            try MirroredTable.gaps(
-                of: due, originals: settings.originals, copies: settings.copies, in: source,
-                copiesSchemas: options.includes(SchemasTopic.name)
-                    || (try? standby.mark(of: SchemasTopic.name)) != nil)
-        ) { $1 }
-        return settings
     }
 
     /// Nil unless the original serves moved keys, which it removes without a tombstone, so that the copy keeps them.
@@ -316,7 +267,8 @@ struct MirroredTopics {
     ///
     /// The partitions that it has are copied even if a cluster refuses these requests.
     private mutating func follow(
-        _ topic: MetadataResponse.Topics, with copy: MetadataResponse.Topics?, _ settings: Settings,
+        _ topic: MetadataResponse.Topics, with copy: MetadataResponse.Topics?,
+        _ settings: FollowedSettings.Reading,
         _ notify: (String) -> Void
     ) throws(ClientError) -> Bool {
         let name: String = topic.name ?? ""
@@ -328,70 +280,32 @@ struct MirroredTopics {
                 }
                 isWhole = true
             }
-            if settings.due.contains(name) { try followSettings(of: name, settings, notify) }
-            if let original = settings.validation.found[name] {
-                try MirrorSide.new.needing("ALTER_CONFIGS on topic \(name)") {
-                    () throws(ClientError) in
-                    let changes: MirroredValidation.Changes = MirroredValidation.changes(
-                        from: try settings.standby.configs.of(name), to: original)
-                    if !changes.isEmpty { try target.change(.topic(name), changes) }
-                }
-            }
+            try followed.follow(name, settings, notify)
         } catch {
             guard error.isAnswer else { throw error }
-            differences[name] = ["topic \(name) does not follow its original: \(error.message)"]
-            compared[name] = nil
+            followed.differences[name] = [
+                "topic \(name) does not follow its original: \(error.message)"
+            ]
+            followed.compareAgain(name)
         }
         return isWhole
     }
 
     private mutating func create(
-        _ name: String, like original: MetadataResponse.Topics, _ settings: Settings,
+        _ name: String, like original: MetadataResponse.Topics,
+        _ settings: FollowedSettings.Reading,
         _ notify: (String) -> Void
     ) throws(ClientError) -> Uuid {
         try MirrorSide.new.checkMissing(name, in: target)
         let configs = MirroredSettings(
             try settings.originals.of(name), of: name, level: settings.standby.level, notify
         ).initial
-        compared[name] = nil
+        followed.compareAgain(name)
         return try MirrorSide.new.needing("CREATE on topic \(name)") { () throws(ClientError) in
             try target.createTopic(
                 name, partitions: Int32(original.partitions.count),
                 configs: MirrorMark.configs(original.topicId) + configs)
         }
-    }
-
-    /// Whether it is time to compare the settings of a topic.
-    private func isDue(_ name: String) -> Bool {
-        compared[name].map { Instant.now().milliseconds(since: $0) >= Self.compareMs } ?? true
-    }
-
-    private mutating func followSettings(
-        of name: String, _ read: Settings, _ notify: (String) -> Void
-    )
-        throws(ClientError)
-    {
-        let now = Instant.now()
-        let settings = MirroredSettings(
-            try read.originals.of(name), of: name, level: read.standby.level, notify)
-        let present: [MirroredSettings.Config] = try read.copies.of(name)
-        let changes: [DeletionDelay.Change] = delay.due(
-            settings.changes(from: present), of: name, with: present, notify)
-        // ALTER_CONFIGS implies DESCRIBE_CONFIGS, so only that right is named.
-        differences[name] = try MirrorSide.new.needing("ALTER_CONFIGS on topic \(name)") {
-            () throws(ClientError) in
-            try target.changeWhereValid(.topic(name), changes)
-        }
-        if settings.minInSyncReplicas > 1,
-            try target.topic(name).partitions.contains(where: {
-                $0.replicaNodes.count < settings.minInSyncReplicas
-            })
-        {
-            notify(
-                "topic \(name) has min.insync.replicas=\(settings.minInSyncReplicas), and its copy has fewer replicas; "
-                    + "`strom topic reassign \(name) --replicas N` adds some")
-        }
-        compared[name] = delay.knows(name) ? nil : now
     }
 }
 

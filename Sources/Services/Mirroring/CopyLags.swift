@@ -192,7 +192,9 @@ struct CopyLags: Sendable {
                 .differingCopy, subject: "the mirror of \(address)",
                 problem:
                     "the mirror of \(address) differs from it: \(gaps.joined(separator: "; "))",
-                advice: "A failover would keep these differences."))
+                advice:
+                    "A failover would keep these differences. A group that you delete here is copied anew."
+            ))
         return alerts
     }
 

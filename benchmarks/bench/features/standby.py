@@ -20,9 +20,11 @@ from . import Figures
 def measure(run: Any, given: Any) -> Figures:
     topics: list[str] = [f"topic-{number}" for number in range(given.topics)]
     groups: dict[str, str] = {f"group-{number}": topics[number % len(topics)] for number in range(given.groups)}
-    api, standby = Api(run.broker), AdminClient({"bootstrap.servers": run.broker.bootstrap})
+    api: Api = Api(run.broker)
+    standby: AdminClient = AdminClient({"bootstrap.servers": run.broker.bootstrap, "log_level": 0})
     with distant_primary(given.round_trip_ms) as (primary, link):
-        admin, producer = AdminClient({"bootstrap.servers": primary.bootstrap}), Producer({"bootstrap.servers": primary.bootstrap})
+        admin: AdminClient = AdminClient({"bootstrap.servers": primary.bootstrap, "log_level": 0})
+        producer: Producer = Producer({"bootstrap.servers": primary.bootstrap, "log_level": 0})
         for created in admin.create_topics([NewTopic(topic, given.partitions) for topic in topics]).values():
             created.result(120)
         for number in range(given.queues):

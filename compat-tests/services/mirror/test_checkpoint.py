@@ -14,6 +14,7 @@ from confluent_kafka.admin import AdminClient
 from lib.cluster import until
 from lib.commands import run, strom
 from lib.members import streams_member
+from lib.mirror.directories import node_at_level_0
 from lib.mirror.regions import distant_primary, lags
 from lib.mirror.steps import copy, fill, mirroring, write
 from lib.prepared import begin
@@ -122,6 +123,7 @@ def test_each_mirror_vouches_only_for_its_own_topics(source, broker, target):
     assert (report["topics"], report["closedTopics"], seconds(report)) == (["a", "b"], ["c"], first)
 
 
+@pytest.mark.release
 def test_a_topic_of_two_sources_keeps_the_checkpoint_of_its_own(source, broker, target):
     for cluster, topic in (source, "t"), (broker, "t"), (broker, "other"):
         strom(cluster, "produce", topic, text="x\n")
@@ -149,6 +151,7 @@ def test_an_open_transaction_does_not_hold_the_checkpoint(api, target):
     producer.abort_transaction(60)
 
 
+@pytest.mark.release
 def test_offsets_that_cannot_be_copied_are_named_without_the_primary(source, api):
     write(source.bootstrap, 1)
     strom(source, "group", "reset", "--create", "g", "-t", "t", "--to-latest", "--execute")
@@ -158,3 +161,34 @@ def test_offsets_that_cannot_be_copied_are_named_without_the_primary(source, api
     until(lambda: any("offsets of group g are not copied" in each["problem"] for each in api.get("/cluster")["suggestions"]), "the status", pause=0.2)
     source.end(signal.SIGKILL)
     assert "offsets of group g are not copied" in failover(source, api.broker)["missingOffsets"][0]
+
+
+@pytest.mark.release
+def test_a_standby_gets_its_first_checkpoint_with_its_upgrade(source):
+    write(source.bootstrap, 1)
+    with node_at_level_0() as target:
+        strom(target, "cluster", "upgrade", "--feature", "strom.cluster.version=4")
+        assert "no checkpoint is stored" in run(target, "mirror", "--from", source.bootstrap, "--until-caught-up", "--strict", code=0).stderr
+        assert strom(target, "consume", "t") == "value\n" and checkpoint(source, target) is None
+        strom(target, "cluster", "upgrade")
+        copy(source, target)
+        assert checkpoint(source, target)
+
+
+@pytest.mark.release
+def test_ordinary_acts_in_the_primary_stop_no_checkpoint(source, api):
+    write(source.bootstrap, 1)
+    with mirroring(source.bootstrap, api.broker.bootstrap):
+        until(lambda: checkpoint(source, api.broker), "the first checkpoint", pause=0.5)
+        for words in [
+            ("topic", "alter", "t", "-p", "3"), ("topic", "create", "new"), ("topic", "delete-records", "t", "--before", "end"),
+            ("group", "reset", "--create", "g", "-t", "t", "--to-latest", "--execute"), ("group", "delete", "g"),
+            ("group", "reset", "q", "--share", "-t", "t", "--to-latest", "--execute"), ("config", "set", "--topic", "t", "retention.ms=9999999"),
+        ]:
+            strom(source, *words)
+        strom(source, "table", "load", "stock", "-", text="id\n1\n")
+        source.restart()
+        done = time.time()
+        until(lambda: checkpoint(source, api.broker) > done, "a later checkpoint", 60, 0.5)
+        assert sorted(lags(api)) == ["_schemas", "new", "stock", "t"]
+        until(lambda: not api.get("/cluster")["problems"], "a healthy status", pause=0.5)

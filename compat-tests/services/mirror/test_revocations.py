@@ -64,7 +64,7 @@ def test_copied_acls_and_quotas_go_with_their_originals(primary, standby):
     fail_over(primary, standby)
 
 
-@pytest.mark.parametrize("cause", ["older copy", "operator", "open topic", "last"])
+@pytest.mark.parametrize("cause", ["older copy", *(pytest.param(each, marks=pytest.mark.release) for each in ("operator", "open topic", "last"))])
 def test_a_revoked_acl_that_stays_refuses_the_failover_until_the_advice_is_followed(primary, broker_with, cause):
     standby = broker_with([*AUTHORIZER, f"allow.everyone.if.no.acl.found={str(cause == 'last').lower()}"])
     acl = {"operator": ("--allow", "contractor", "--cluster"), "open topic": (*READING[:-1], "*")}.get(cause, READING)
@@ -83,6 +83,7 @@ def test_a_revoked_acl_that_stays_refuses_the_failover_until_the_advice_is_follo
     assert "has revoked" not in fail_over(primary, standby)
 
 
+@pytest.mark.release
 def test_the_status_names_a_revoked_acl_that_stays(primary, standby):
     for broker in primary, standby:
         strom(broker, "acl", "add", *READING)
@@ -122,6 +123,7 @@ def test_the_copy_of_a_deleted_topic_stays_closed_unless_it_is_named(source, tar
     assert strom(target, "consume", "kept") == "x\n"
 
 
+@pytest.mark.release
 def test_the_status_names_topics_that_are_not_copied_until_the_advice_is_followed(source, target):
     for topic in "t", "steady":
         strom(source, "produce", topic, text="old\n")
@@ -141,7 +143,7 @@ def test_the_status_names_topics_that_are_not_copied_until_the_advice_is_followe
     assert edges(target.bootstrap) == (0, 2)
 
 
-@pytest.mark.parametrize("topics", [(), ("t", "free")])
+@pytest.mark.parametrize("topics", [(), pytest.param(("t", "free"), marks=pytest.mark.release)])
 def test_schema_validation_holds_after_a_failover(target, topics):
     with served() as api:
         register(api, "t-value", '"long"')
