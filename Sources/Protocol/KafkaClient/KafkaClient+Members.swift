@@ -36,7 +36,17 @@ extension BrokerConnection {
     var isStrom: Bool { version(of: DescribeNodeRequest.self) != nil }
 
     /// Describes the controllers at a controller listener, and otherwise the brokers, including fenced ones.
+    ///
+    /// Kafka before 2.8 and MSK Serverless may lack the request. Their metadata has the brokers that are up.
     func cluster() throws(ClientError) -> DescribeClusterResponse {
+        guard offers(DescribeClusterRequest.self) else {
+            let known: MetadataResponse = try ask(MetadataRequest(topics: []))
+            return DescribeClusterResponse(
+                clusterId: known.clusterId ?? "", controllerId: known.controllerId,
+                brokers: known.brokers.map {
+                    .init(brokerId: $0.nodeId, host: $0.host, port: $0.port, rack: $0.rack)
+                })
+        }
         let request: DescribeClusterRequest = .init(
             endpointType: isControllerListener ? 2 : 1, includeFencedBrokers: !isControllerListener,
             includeRegistry: isStrom)

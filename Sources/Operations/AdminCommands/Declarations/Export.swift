@@ -40,9 +40,12 @@ struct Export: ParsableCommand {
             do throws(ClientError) {
                 try add(section, to: &file, by: client)
             } catch {
-                // A cluster without an authorizer has no ACLs to declare.
-                guard only.isEmpty, case .refused(.securityDisabled, _, _) = error else {
-                    throw error
+                // A cluster without an authorizer has no ACLs to declare, and MSK Serverless has only topics.
+                switch error {
+                case .refused(.securityDisabled, _, _) where only.isEmpty: continue
+                case .notSupported where only.isEmpty && section != .topics && client.usesIam:
+                    continue
+                default: throw error
                 }
             }
         }

@@ -76,6 +76,14 @@ extension WayBack {
                 .blocker, "tables", "tables are being replaced", of: topic.name,
                 advice: "Let the load end, or repeat it.")
         }
+        if topic.hasDeletedRows {
+            found.add(
+                .warning, "deletions", "the copy can have the records of deleted rows",
+                of: topic.name,
+                advice:
+                    "If they must not return, load the output of `strom table read` into a new table, and move that."
+            )
+        }
         if topic.hasRowsOnlyInLake {
             found.add(
                 .warning, "lake", "only the lake has the oldest rows of some topics",

@@ -16,6 +16,8 @@ package struct WayBack {
         var servesMovedKeys: Bool = false
         /// Whether its lake table has older rows than its log.
         var hasRowsOnlyInLake: Bool = false
+        /// Whether rows were deleted from its table, whose records consumers may still get.
+        var hasDeletedRows: Bool = false
     }
 
     package var clusterID: String = ""
@@ -70,6 +72,8 @@ extension WayBack {
     {
         let reports: [String: [SettingReport]] = try client.configs(
             nil, ofTopics: all.compactMap(\.name), requiringAll: true)
+        let deletions: [String: [SettingReport]] = try client.configs(
+            [DeletedRows.revisionName], ofTopics: Array(reports.keys))
         var topics: [Topic] = []
         for described in all {
             guard let name = described.name, name != SchemasTopic.name else { continue }
@@ -78,6 +82,7 @@ extension WayBack {
             where !report.hasDefaultValue && (report.isOfTopic || Setting.isKafkas(report.name)) {
                 topic.settings[report.name] = report.value
             }
+            topic.hasDeletedRows = deletions[name]?.isEmpty == false
             topic.servesMovedKeys = described.isRescaled && !described.hidesMovedKeys
             if topic.settings[TopicSettings.lakeName] != nil {
                 let starts: [PartitionName: FoundOffset] = try client.offsets(
