@@ -133,6 +133,7 @@ def test_a_delay_keeps_deleted_records_and_the_longer_retention_for_a_failover(s
     assert values(target) == [b"value", b"value", b"later"]
 
 
+@pytest.mark.release
 def test_a_delay_never_shows_a_record_whose_outcome_is_unknown(source, target):
     first, second = with_open_transactions(source, target, 2)
     end(source, first, commits=False)
