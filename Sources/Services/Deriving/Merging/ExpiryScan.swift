@@ -46,7 +46,8 @@ final class ExpiryScan {
     /// Why the scan cannot go on until an operator acts.
     private var problem: String?
 
-    private static let pageBytes: Int = 128 << 10
+    /// Each page waits for two commits, so those of a backlog are large.
+    private static let pageBytes: (first: Int, further: Int) = (64 << 10, 512 << 10)
     /// The tombstones of a page are one batch, in which each takes at most this much besides its key.
     private static let tombstoneBytes: Int = 128
     /// Rows that fall due within this time are deleted together, and a failed step is repeated after it.
@@ -83,11 +84,12 @@ final class ExpiryScan {
         // A clock that is set back can put that row into the future.
         guard changedMs <= limitMs || changedMs > nowMs + Self.maxSkewMs, next < log.committedEnd
         else { return nil }
+        let maxBytes: Int = pausedUntil == nil ? Self.pageBytes.further : Self.pageBytes.first
         changedMs = .min
         pausedUntil = runner.now.advanced(byMilliseconds: Self.pauseMs)
         do {
             var page: Page = try read(
-                log, dueUpTo: limitMs, nowMs: nowMs)
+                log, maxBytes: maxBytes, dueUpTo: limitMs, nowMs: nowMs)
             try await keepCurrentRows(of: &page, in: log, partition.index, of: table, runner)
             problem = nil
             if page.next > next, !page.isLast { pausedUntil = nil }
@@ -119,15 +121,16 @@ final class ExpiryScan {
     }
 
     /// Reads from ``next`` on; a row without a time is older than the table's expiry, and so is due.
-    private func read(_ log: DerivedLog, dueUpTo limitMs: Int64, nowMs: Int64) throws(ReadError)
+    private func read(_ log: DerivedLog, maxBytes: Int, dueUpTo limitMs: Int64, nowMs: Int64)
+        throws(ReadError)
         -> Page
     {
         next = max(next, log.replica.leaderEnds?.start ?? next)
         let records: CommittedPage = try CommittedPage(
-            log.replica.readCommitted(at: next, in: log.epoch, maxBytes: Self.pageBytes))
+            log.replica.readCommitted(at: next, in: log.epoch, maxBytes: maxBytes))
         var page: Page = Page(next: log.committedEnd)
         guard !records.isAtEnd else { return page }
-        var room: Int = min(Self.pageBytes, log.replica.configuration.maxMessageBytes)
+        var room: Int = min(2 * maxBytes, log.replica.configuration.maxMessageBytes)
         page.next = try records.forEachRecord(from: next) { record, _, offset in
             guard record.value != nil, let key = record.key else { return true }
             let timeMs: Int64 = ChangeTime.milliseconds(of: record) ?? .min
