@@ -37,6 +37,7 @@ private struct Feature {
         Feature("index", ["strom.index": "key"]),
         Feature("changes", ["strom.changes": "true", "cleanup.policy": "compact"]),
         Feature("merged", ["strom.merge": "last"]),
+        Feature("expiring", ["strom.merge": "last", "strom.merge.expiry.ms": "60000"]),
         Feature("append", ["strom.lake": "iceberg", "strom.lake.mode": "append"]),
         Feature("upsert", ["strom.lake": "iceberg", "strom.lake.mode": "upsert"]),
         Feature("validated", ["confluent.value.schema.validation": "true"]),
