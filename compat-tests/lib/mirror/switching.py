@@ -1,25 +1,29 @@
 """Runs `strom mirror switch` or `reuse`, and acts between two of its steps."""
 
+import itertools
 import json
 import socket
 import struct
 import subprocess
-from collections.abc import Callable
-from contextlib import suppress
+from collections.abc import Callable, Iterator
+from contextlib import ExitStack, suppress
 
 from lib import commands
-from lib.proxy import Address, Proxy, hang_up, in_background
+from lib.proxy import Proxy, hang_up, in_background
 from lib.strom import binary
 
+INCREMENTAL_ALTER_CONFIGS: int = 44
 CONTROL_SWITCH: int = 10078
 # The numbers of SwitchAction.swift.
 ACTIONS: dict[str, int] = {"drain": 3, "close": 4, "replace": 5, "follow": 6, "standBy": 7, "decideToOpen": 9, "noteForks": 11}
-STEPS: list[str] = ["drain", "close", "decideToOpen", "noteForks", "follow", "standBy"]
+STEPS: list[str] = ["drain", "close", "decideToOpen", "noteForks", "open", "follow", "standBy"]
 
 
 def is_step(request: bytes, step: str) -> bool:
-    """Whether a request takes the step, and does not only validate it."""
+    """Whether a request takes the step, and does not only validate it; the step `open` opens the first topic."""
     key, _, _, length = struct.unpack_from(">hhih", request)
+    if step == "open":
+        return key == INCREMENTAL_ALTER_CONFIGS and b"strom.mirror.topic.id" in request
     if key != CONTROL_SWITCH:
         return False
     body: bytes = request[10 + max(length, 0) + 1:]
@@ -27,38 +31,52 @@ def is_step(request: bytes, step: str) -> bool:
     return body[0] == ACTIONS[step] and not body[17 + body[17] + 16]
 
 
+def frames(connection: socket.socket) -> Iterator[bytes]:
+    with suppress(OSError), connection.makefile("rb") as stream:
+        while len(size := stream.read(4)) == 4:
+            yield size + stream.read(int.from_bytes(size))
+
+
 class StepWatch(Proxy):
-    """Stands for a cluster's address, and calls `act` when the cluster has taken a step, before the command hears of that."""
+    """Stands for a node, and calls `act` when that has taken a step, before the command hears of it.
 
-    def __init__(self, cluster, step: str, act: Callable[[], None]):
-        self.cluster, self.step, self.act = cluster, step, act
-        super().__init__(("127.0.0.1", 0), self.running_node)
-        self.bootstrap: str = f"127.0.0.1:{self.listener.getsockname()[1]}"
+    `ports` has the port of each node's watch, which takes the place of the node's own in all answers.
+    """
 
-    def running_node(self) -> Address:
-        nodes: list = getattr(self.cluster, "nodes", [self.cluster])
-        return "127.0.0.1", next(node for node in nodes if node.process.poll() is None).port
+    def __init__(self, node, step: str, act: Callable[[], None], ports: dict[int, int]):
+        self.step, self.act, self.ports = step, act, ports
+        super().__init__(("127.0.0.1", 0), lambda: ("127.0.0.1", node.port))
+        ports[node.port] = self.listener.getsockname()[1]
 
     def connect(self, client: socket.socket, server: socket.socket) -> None:
         taken: list[bool] = []
 
         def answer() -> None:
             with suppress(OSError):
-                while data := server.recv(1 << 16):
+                for frame in frames(server):
                     if taken and taken.pop():
                         self.act()
-                    client.sendall(data)
+                    for host, (own, watched) in itertools.product((b"localhost", b"127.0.0.1"), self.ports.items()):
+                        frame = frame.replace(host + own.to_bytes(4), host + watched.to_bytes(4))
+                    client.sendall(frame)
             hang_up(client)
 
         back = in_background(answer)
-        with suppress(OSError), client.makefile("rb") as requests:
-            while len(size := requests.read(4)) == 4:
-                request: bytes = requests.read(int.from_bytes(size))
-                if is_step(request, self.step):
+        with suppress(OSError):
+            for frame in frames(client):
+                if is_step(frame[4:], self.step):
                     taken.append(True)
-                server.sendall(size + request)
+                server.sendall(frame)
         hang_up(server)
         back.join()
+
+
+def watched(cluster, step: str, act: Callable[[], None], stack: ExitStack) -> str:
+    """The addresses at which a cluster is watched."""
+    ports: dict[int, int] = {}
+    for node in getattr(cluster, "nodes", [cluster]):
+        stack.enter_context(StepWatch(node, step, act, ports))
+    return ",".join(f"127.0.0.1:{port}" for port in ports.values())
 
 
 def interrupted(verb: str, source, target, step: str, act: Callable[[subprocess.Popen], None], *options: str) -> tuple[int, str]:
@@ -69,8 +87,8 @@ def interrupted(verb: str, source, target, step: str, act: Callable[[subprocess.
         if pending and pending.pop():
             act(running)
 
-    with StepWatch(source, step, once) as first, StepWatch(target, step, once) as second:
-        line: list[str] = [binary(), "mirror", verb, "--from", first.bootstrap, "-b", second.bootstrap, *options]
+    with ExitStack() as stack:
+        line: list[str] = [binary(), "mirror", verb, "--from", watched(source, step, once, stack), "-b", watched(target, step, once, stack), *options]
         with subprocess.Popen(line, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True) as running:
             try:
                 said: str = running.communicate(timeout=180)[0]

@@ -3,8 +3,11 @@
 import json
 import pathlib
 import signal
+from contextlib import closing
 
 import pytest
+from confluent_kafka import Consumer, TopicPartition
+from lib.api import Api
 from lib.commands import run, strom
 from lib.keyed import send
 from lib.mirror.steps import copy
@@ -28,10 +31,6 @@ def exported(report):
             for each in report["differing"]}
 
 
-def offsets(broker, group):
-    return {each["topic"]: each["offset"] for each in json.loads(strom(broker, "group", "offsets", group, "--json"))}
-
-
 @pytest.mark.smoke
 def test_lost_records_are_exported_before_anything_is_deleted(source, target, tmp_path):
     for topic in "same", "longer":
@@ -53,7 +52,8 @@ def test_lost_records_are_exported_before_anything_is_deleted(source, target, tm
     assert "has taken over" in strom(source, "produce", "longer", text="x\n", code=1)
     assert strom(source, "consume", "longer").split() == ["1", "2", "lost", "stray"]
     assert exported(reuse(source, target, tmp_path, "--delete-differing")) == exported(report)
-    assert offsets(source, "reader") == {"same": 1}
+    with closing(Consumer({"bootstrap.servers": source.bootstrap, "group.id": "reader"})) as consumer:
+        assert consumer.committed([TopicPartition("same", 0)], 30)[0].offset == 1
     strom(target, "produce", "longer", "--json", text=pathlib.Path(report["differing"][1]["file"]).read_text())
     copy(target, source)
     switch(target, source)
@@ -71,7 +71,7 @@ def test_the_export_has_what_was_committed_and_the_failover_has_aborted(api, tar
     torn.produce("t", "torn again")
     torn.commit_transaction(30)
     aborted.abort_transaction(30)
-    still_open, _ = begin(api, "open", "t")
+    _open, _ = begin(api, "open", "t")
     fail_over(source, target)
     assert exported(reuse(source, target, tmp_path, code=1)) == {"t": ["torn", "torn again"]}
     assert strom(target, "consume", "t", "--isolation-level", "read_committed").split() == ["whole", "copied"]
@@ -117,6 +117,6 @@ def test_merged_tables_and_skipped_schema_ids_come_back(api, tmp_path):
         assert report["copies"] == ["same", "same__in"] and exported(report)["longer__in"] == ['{"n": 100}']
         copy(other.broker, api.broker)
         switch(other.broker, api.broker)
-    api = type(api)(api.broker)
+    api = Api(api.broker)
     assert [send(api, name, ("k", {"n": 4}))[-1] for name in ("same", "longer")] == [{"n": 7}] * 2
     assert register(api, "new", '"string"')[0] > lost_id + 1000

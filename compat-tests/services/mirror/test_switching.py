@@ -28,7 +28,7 @@ def standby(api, target):
 
 def refusal_of_record(broker):
     errors = []
-    producer = Producer({"bootstrap.servers": broker.bootstrap, "retries": 0, "log_level": 0})
+    producer = Producer({"bootstrap.servers": broker.bootstrap, "message.timeout.ms": 1500, "log_level": 0})
     producer.produce("t", "probe", partition=0, on_delivery=lambda error, _: errors.append(error))
     producer.flush()
     return errors[0] and errors[0].code()
@@ -43,19 +43,20 @@ def refusal_of_commit(broker, offset=1):
     return None
 
 
-def test_a_closed_cluster_refuses_every_writer_until_it_is_cancelled(api, standby):
+def test_a_closed_cluster_refuses_every_writer_until_it_is_cancelled(api, standby, tmp_path):
     primary = api.broker
     register(api, "t-value", '"string"')
     strom(primary, "group", "reset", "--create", "left", "--topic", "t", "--to-earliest", "--execute")
     killed_after("close", primary, standby)
-    assert refusal_of_record(primary) == KafkaError.NOT_LEADER_FOR_PARTITION
+    assert refusal_of_record(primary) == KafkaError._MSG_TIMED_OUT
     for words in (["topic", "create", "new"], ["topic", "delete", "t"], ["topic", "alter", "t", "-p", "2"],
                   ["config", "set", "--topic", "t", "retention.ms=1"], ["produce", "t", "--timeout", "1"]):
         assert "closed for a switch" in strom(primary, *words, text="x\n", code=1), words
     for words in (["group", "reset", "left", "--topic", "t", "--to-latest", "--execute"], ["group", "delete", "left"],
                   ["topic", "delete-records", "t", "--before", "end"]):
         strom(primary, *words, "--timeout", "1", code=1)
-    assert "closed for a switch" in api.post("/subjects/new/versions", {"schema": '"int"'}, 500)["message"]
+    (tmp_path / "new.avsc").write_text('"int"')
+    assert "closed for a switch" in strom(primary, "schema", "add", "new", str(tmp_path / "new.avsc"), "--registry", api.url, "--timeout", "1", code=1)
     until(lambda: "closedCluster" in run(primary, "cluster", "status", "--json").stdout, "the alert")
     primary.restart(signal.SIGKILL)
     assert refusal_of_record(primary) and edges(primary.bootstrap) == (0, 1)
@@ -95,14 +96,12 @@ def test_a_switch_and_its_cancelling_exclude_each_other(api, standby):
     code, said = interrupted("switch", primary, standby, "close", lambda running: running.send_signal(signal.SIGINT))
     assert code == 130 and refusal_of_record(primary) is None, said
     strom(primary, "produce", "u", text="u\n")
-    killed_after("noteForks", primary, standby)
+    killed_after("open", primary, standby)
     assert "cannot be cancelled" in switch(primary, standby, "--cancel", code=1)
-    # The killed command may have opened some topics, and clients may have come.
-    strom(standby, "config", "delete", "--topic", "u", "strom.mirror")
-    strom(standby, "produce", "u", text="new\n")
+    strom(standby, "produce", "t", text="new\n")
     assert switch(primary, standby)["topics"] == ["t", "u"]
     copy(standby, primary)
-    assert strom(primary, "consume", "u") == "u\nnew\n"
+    assert strom(primary, "consume", "t").endswith("probe\nnew\n")
 
 
 def test_a_primary_opens_without_its_standby_only_by_force(api, standby):

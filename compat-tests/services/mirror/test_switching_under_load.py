@@ -18,10 +18,10 @@ SETTINGS = ["group.initial.rebalance.delay.ms=0", "offsets.topic.num.partitions=
 
 def takes_writes(cluster):
     errors = []
-    producer = Producer({"bootstrap.servers": cluster.bootstrap, "retries": 0, "message.timeout.ms": 500, "log_level": 0})
-    producer.produce("probe", "0", on_delivery=lambda error, _: errors.append(error))
+    producer = Producer({"bootstrap.servers": cluster.bootstrap, "message.timeout.ms": 500, "log_level": 0})
+    producer.produce("a-probe", "0", on_delivery=lambda error, _: errors.append(error))
     producer.flush()
-    return errors == [None]
+    return errors[0] is None
 
 
 def kill_command(running, primary, standby):
@@ -61,7 +61,7 @@ def switch_with(fault, step, primary, standby):
 
 
 def drill(primary, standby, fault, steps):
-    for topic in "in", "out", "probe":
+    for topic in "in", "out", "a-probe":
         strom(primary, "topic", "create", topic, "--partitions", str(PARTITIONS))
     catch_up(primary.bootstrap, standby.bootstrap)
     with Load(primary) as load:
@@ -84,7 +84,7 @@ def drill(primary, standby, fault, steps):
 
 @pytest.mark.smoke
 def test_there_and_back_with_a_killed_command(broker_with):
-    drill(broker_with(SETTINGS), broker_with(SETTINGS), kill_command, ["close", "noteForks"])
+    drill(broker_with(SETTINGS), broker_with(SETTINGS), kill_command, ["close", "open"])
 
 
 @pytest.mark.release
