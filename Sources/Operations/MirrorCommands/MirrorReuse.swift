@@ -83,7 +83,7 @@ struct MirrorReuse: ParsableCommand {
         guard differing.isEmpty || deleteDiffering else {
             try report("closed", kept, differing)
             throw Failure(
-                "the old primary stays closed, because \(Count.of(differing.count, "topic")) cannot become a copy",
+                "the old primary stays closed, because it differs in \(Count.of(differing.count, "topic"))",
                 advice:
                     "Add --delete-differing to have them copied anew, or leave them out with --exclude."
             )
@@ -156,7 +156,7 @@ struct MirrorReuse: ParsableCommand {
         for (verdict, count, path) in differing {
             let exported: String =
                 count == 0 && path == nil
-                ? "no record is lost"
+                ? "nothing to export"
                 : "\(Count.of(count, "record")) \(dryRun.words("exported"))"
                     + (path.map { " to \($0)" } ?? "")
             lines.append(

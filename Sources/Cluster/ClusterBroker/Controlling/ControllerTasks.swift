@@ -124,7 +124,7 @@ extension ClusterClosure {
             )
             : (
                 "a switch to cluster \(peer) has not ended",
-                "If `strom mirror switch` no longer runs, run it again, or with --cancel."
+                "If strom mirror switch no longer runs, run it again with the same options, or add --cancel."
             )
         return NodeAlert(
             .closedCluster, subject: peer, problem: "the cluster \(refusal), because \(cause)",
