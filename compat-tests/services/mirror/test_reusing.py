@@ -10,6 +10,7 @@ from confluent_kafka import Consumer, TopicPartition
 from lib.api import Api
 from lib.commands import run, strom
 from lib.keyed import send
+from lib.members import share_member
 from lib.mirror.steps import copy
 from lib.mirror.switching import killed_after, switch
 from lib.prepared import begin
@@ -101,6 +102,7 @@ def test_only_the_cluster_that_has_taken_over_last_is_the_primary(source, target
     assert reuse(target, source, tmp_path) == {"state": "reused", "copies": ["t"], "differing": []}
 
 
+@pytest.mark.long
 def test_merged_tables_and_skipped_schema_ids_come_back(api, tmp_path):
     for name in "same", "longer":
         create(api, name, 1, "strom.merge=aggregate:sum(n)")
@@ -120,3 +122,19 @@ def test_merged_tables_and_skipped_schema_ids_come_back(api, tmp_path):
     api = Api(api.broker)
     assert [send(api, name, ("k", {"n": 4}))[-1] for name in ("same", "longer")] == [{"n": 7}] * 2
     assert register(api, "new", '"string"')[0] > lost_id + 1000
+
+
+@pytest.mark.long
+def test_a_lake_topic_is_copied_anew_and_a_queue_is_set_back(api, target, tmp_path):
+    source = api.broker
+    create(api, "lake", 1, "strom.lake=iceberg")
+    strom(source, "produce", "jobs", text="job\n" * 3)
+    strom(source, "group", "reset", "workers", "--share", "-t", "jobs", "--to-earliest", "--execute")
+    copy(source, target)
+    strom(source, "produce", "lake", text="lost\n")
+    with share_member(source, "workers", "jobs", "aa"):
+        pass
+    fail_over(source, target)
+    assert exported(reuse(source, target, tmp_path, "--delete-differing")) == {"lake": ["lost"]}
+    switch(target, source)
+    assert strom(source, "consume", "jobs", "--share", "workers") == "job\n" * 3 and not strom(source, "consume", "lake")

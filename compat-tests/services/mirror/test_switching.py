@@ -159,6 +159,7 @@ def test_tables_schemas_and_queues_go_there_and_back(api):
     assert [json.loads(line)["offset"] for line in strom(api.broker, "consume", "jobs", "--share", "workers", "--json").splitlines()] == [2, 3]
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("setting", ["diskless.enable=true", "remote.storage.enable=true", "strom.lake=iceberg"])
 def test_a_topic_keeps_its_storage_as_a_copy(target, tmp_path, setting):
     with served(f"strom.tier=file://{tmp_path}") as api:
@@ -171,6 +172,22 @@ def test_a_topic_keeps_its_storage_as_a_copy(target, tmp_path, setting):
         write(api.broker.bootstrap, 1)
         api.broker.restart(signal.SIGKILL)
         assert strom(api.broker, "consume", "t") == "value\n" * 4 and setting in strom(api.broker, "topic", "describe", "t")
+
+
+@pytest.mark.long
+def test_a_rescaled_topic_goes_there_and_back(api, target):
+    def put(broker, value):
+        strom(broker, "produce", "k", "--records", text="".join(json.dumps({"key": f"k{n}", "value": value}) + "\n" for n in range(8)))
+
+    create(api, "k", 1, "cleanup.policy=compact", "strom.keys.partitioner=murmur2")
+    put(api.broker, "first")
+    strom(api.broker, "topic", "rescale", "k", "--partitions", "2")
+    copy(api.broker, target)
+    switch(api.broker, target)
+    put(target, "second")
+    switch(target, api.broker)
+    put(api.broker, "third")
+    assert sorted(strom(api.broker, "consume", "k").split()) == ["first"] * 8 + ["second"] * 8 + ["third"] * 8
 
 
 def test_the_old_primary_loses_what_the_new_one_revokes():
