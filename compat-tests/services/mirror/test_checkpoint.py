@@ -11,6 +11,7 @@ from datetime import datetime
 import pytest
 from confluent_kafka import Consumer, ConsumerGroupTopicPartitions, Producer, TopicPartition
 from confluent_kafka.admin import AdminClient
+from lib.api import SERVED
 from lib.cluster import until
 from lib.commands import run, strom
 from lib.members import streams_member
@@ -176,7 +177,8 @@ def test_a_standby_gets_its_first_checkpoint_with_its_upgrade(source):
 
 
 @pytest.mark.release
-def test_ordinary_acts_in_the_primary_stop_no_checkpoint(source, api):
+def test_ordinary_acts_in_the_primary_stop_no_checkpoint(broker_with, api):
+    source = broker_with(SERVED)
     write(source.bootstrap, 1)
     with mirroring(source.bootstrap, api.broker.bootstrap):
         until(lambda: checkpoint(source, api.broker), "the first checkpoint", pause=0.5)

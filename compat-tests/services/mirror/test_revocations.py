@@ -133,8 +133,8 @@ def test_the_status_names_topics_that_are_not_copied_until_the_advice_is_followe
     for broker in source, target:
         strom(broker, "topic", "create", "both")
     catch_up(source, target, code=1)
-    said = status_with(target, "topic t was created again")
-    assert "--exclude both" in said and run(target, "cluster", "status", "--check").returncode == 1
+    said = status_with(target, "--exclude both")
+    assert "topic t was created again" in said and run(target, "cluster", "status", "--check").returncode == 1
     report = json.loads(strom(target, "mirror", "finish", "--force", "--dry-run", "--json", "--from", source.bootstrap))
     assert report["closedTopics"] == ["t"] and "topic both exists" in report["missingRecords"][1], report
     follow_advice(said, "topic delete")
