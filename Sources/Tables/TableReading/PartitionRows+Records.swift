@@ -31,6 +31,7 @@ extension PartitionRows {
         let start: Offset = range.lowerBound
         if range.isEmpty, start > first {
             next = start
+            try table.loadColumns()
             return try answer { _ in }
         }
         do {
