@@ -24,7 +24,10 @@ class ApiError(Exception):
 def call(url: str, query: Mapping[str, object], body: Optional[bytes], headers: Mapping[str, str], timeout: float,
          failure: Type[ApiError] = ApiError, context: Optional[ssl.SSLContext] = None,
          method: Optional[str] = None) -> Tuple[bytes, Mapping[str, str]]:
-    """The body and the headers of an answer. It asks again for up to `timeout` seconds while the broker is busy."""
+    """The body and the headers of an answer. It asks again for up to `timeout` seconds while the broker is busy.
+
+    The time does not count while the broker gets on with a search for rows to delete.
+    """
     request = urllib.request.Request(f"{url}?{urllib.parse.urlencode(query, quote_via=urllib.parse.quote)}", body, dict(headers), method=method)
     deadline = time.monotonic() + timeout
     while True:
@@ -33,8 +36,11 @@ def call(url: str, query: Mapping[str, object], body: Optional[bytes], headers: 
                 return answer.read(), answer.headers
         except urllib.error.HTTPError as error:
             with error:
-                if error.code not in (429, 503) or time.monotonic() >= deadline:
-                    raise failure(error.code, reason_in(error.read())) from None
+                reason: str = reason_in(error.read())
+            if error.code == 503 and "is being searched" in reason:
+                deadline = time.monotonic() + timeout
+            elif error.code not in (429, 503) or time.monotonic() >= deadline:
+                raise failure(error.code, reason) from None
         except (OSError, http.client.HTTPException) as error:
             raise failure(0, f"{url} does not answer: {error}") from error
         time.sleep(0.25)

@@ -27,7 +27,8 @@ def read(url: Optional[str] = None, topic: str = "", *, columns: Optional[Sequen
          start: Bound = None, end: Bound = None, variants: str = "binary") -> Any:
     """The committed rows that a topic has now, as a `pyarrow.Table`, or with `stream` as a `pyarrow.RecordBatchReader`.
 
-    It has every write that was acknowledged before the call, or raises `ApiError`.
+    It has every write that was acknowledged before the call, or raises `ApiError`. If rows of a table without a primary key
+    are deleted or replaced meanwhile, the error has the status 410.
 
     A compacted topic has the current row of each key, unless `all_records` asks for a row for each record. `filter` is a
     condition in SQL, such as `amount > 10 and item is not null`. A record that cannot be decoded raises `ApiError`, unless
@@ -59,6 +60,12 @@ def read(url: Optional[str] = None, topic: str = "", *, columns: Optional[Sequen
     first = next(pages)
     batches = (batch for page in itertools.chain([first], pages) for batch in _fitting(page, first.schema).to_batches())
     return reader.arrow.RecordBatchReader.from_batches(first.schema, (batch for batch in batches if batch.num_rows))
+
+
+def places(broker: Access, topic: str, condition: str, timeout: float) -> Any:
+    """The partitions and offsets of the current rows of a keyed table that meet a condition."""
+    reader: _Reader = _Reader(broker, topic, "fail", timeout, None, "binary")
+    return reader.arrow.concat_tables(reader.rows(["__partition", "__offset"], condition, True, None))
 
 
 def _within(condition: str, start: Bound, end: Bound) -> str:
@@ -142,6 +149,8 @@ class _Reader:
     def _pages(self, partition: int, wanted: Mapping[str, object]) -> Iterator[Tuple[Any, int]]:
         """Yields each page with the number of rows that it has skipped."""
         query = {"topicId": self.table["topicId"], "badRecords": self._bad_records, "maxWaitMs": 500, **self._variants, **wanted}
+        if "deletions" in self.table:
+            query["revision"] = self.table["deletions"]["revision"]
         while True:
             body, told = self._call(f"partitions/{partition}/rows", query)
             if told.get("Strom-Warning"):

@@ -20,6 +20,8 @@ _OF_RECORDS = ("__partition", "__leader_epoch", "__offset", "__timestamp", "__ke
                "__schema_id", "__error", "__schema_name")
 #: A call may have 16 MiB, of which its transaction needs a little.
 _MAX_ROW_BYTES = 15 << 20
+#: The broker reads the record of each row that a call deletes.
+_MAX_PLACES: int = 1000
 
 
 def write(url: Optional[str] = None, topic: str = "", rows: Any = None, *, primary_key: Union[None, str, Sequence[str]] = None,
@@ -51,17 +53,10 @@ def write(url: Optional[str] = None, topic: str = "", rows: Any = None, *, prima
         raise TypeError("write needs a topic, and rows or delete")
     if replace and delete is not None:
         raise TypeError("replace removes all old rows, so it takes no delete")
-    require("pyarrow", "strom.write")
-    from strom._frames import frame_of
-
-    frames = {verb: frame_of(given) for verb, given in (("delete", delete), ("insert", rows)) if given is not None}
-    for frame in frames.values():
-        if len(set(frame.schema.names)) < len(frame.schema.names):
-            raise ValueError(f"two columns have the name {max(frame.schema.names, key=frame.schema.names.count)}")
+    frames = {verb: checked_frame(given) for verb, given in (("delete", delete), ("insert", rows)) if given is not None}
     key = [primary_key] if isinstance(primary_key, str) else list(primary_key or ())
-    writer = _Import(access(url, user, password, profile, headers or {}), topic, timeout)
-    try:
-        options = {name: value for name, value in (("partitions", partitions), ("configs", configs and dict(configs))) if value}
+    options = topic_options(partitions, configs)
+    with Import(access(url, user, password, profile, headers or {}), topic, timeout) as writer:
         if not (replace and writer.open_stage(frames["insert"], None if primary_key is None else key, options)):
             writer.open_table(frames.get("insert"), key, options)
             if replace and not writer.has_created:
@@ -75,9 +70,6 @@ def write(url: Optional[str] = None, topic: str = "", rows: Any = None, *, prima
         count = sum(writer.send(writer.widen(frame) if widen and verb == "insert" else frame, verb, delete is not None)
                     for verb, frame in frames.items())
         writer.commit()
-    except BaseException as error:
-        writer.undo(error)
-        raise
     writer.replace()
     for text in writer.warnings:
         warnings.warn(text, stacklevel=2)
@@ -93,11 +85,25 @@ def drop(url: Optional[str] = None, topic: str = "", keep_lake: bool = False, *,
     if not topic:
         raise TypeError("drop needs a topic")
     broker = access(url, user, password, profile, headers or {})
-    call(f"{broker.url}{_path(topic)}/table", {"lake": "keep" if keep_lake else "drop"}, None, broker.headers, timeout,
+    call(f"{broker.url}{topic_path(topic)}/table", {"lake": "keep" if keep_lake else "drop"}, None, broker.headers, timeout,
          context=broker.context, method="DELETE")
 
 
-def _path(topic: str) -> str:
+def checked_frame(rows: Any) -> Frame:
+    require("pyarrow", "strom.write")
+    from strom._frames import frame_of
+
+    frame: Frame = frame_of(rows)
+    if len(set(frame.schema.names)) < len(frame.schema.names):
+        raise ValueError(f"two columns have the name {max(frame.schema.names, key=frame.schema.names.count)}")
+    return frame
+
+
+def topic_options(partitions: Optional[int], configs: Optional[Mapping[str, str]]) -> Dict[str, object]:
+    return {name: value for name, value in (("partitions", partitions), ("configs", configs and dict(configs))) if value}
+
+
+def topic_path(topic: str) -> str:
     return f"/api/v1/topics/{urllib.parse.quote(topic, safe='')}"
 
 
@@ -105,20 +111,29 @@ def _names(frame: Frame) -> List[str]:
     return [name for name in frame.schema.names if name not in _OF_RECORDS]
 
 
-class _Import:
-    """An open transaction on one table."""
+class Import:
+    """An open transaction on one table. A `with` block that raises aborts it."""
 
     def __init__(self, broker: Access, topic: str, timeout: float) -> None:
         self.warnings: Dict[str, None] = {}
         self._broker, self._topic, self._timeout = broker, topic, timeout
         # The rows of a table that is replaced go to a temporary topic first.
         self._stage: Optional[str] = None
-        self._path = _path(topic)
+        self._path = topic_path(topic)
         self._table: Dict[str, Any] = {}
         # The id of the topic, if this import has created it.
         self._created: Optional[str] = None
         self._may_be_committed = False
+        # The body of POST /deletions for the rows that this import replaces.
+        self._replaced: Dict[str, object] = {}
         self._transaction: str = self._ask("POST", "/api/v1/imports", {}, timeoutMs="max")["transaction"]
+
+    def __enter__(self) -> Import:
+        return self
+
+    def __exit__(self, _: object, error: Optional[BaseException], __: object) -> None:
+        if error:
+            self._undo(error)
 
     @property
     def has_created(self) -> bool:
@@ -160,7 +175,7 @@ class _Import:
             if error.status != 404:
                 raise
             return False
-        self._stage, self._path, self._created = stage["topic"], _path(stage["topic"]), stage["topicId"]
+        self._stage, self._path, self._created = stage["topic"], topic_path(stage["topic"]), stage["topicId"]
         self._table = self._ask("GET", f"{self._path}/table")
         return True
 
@@ -172,6 +187,19 @@ class _Import:
         self.warnings.update({f"the column {name} is named {plain_name(name)} in the table": None for name in names if plain_name(name) != name})
         return {"columns": [{**frame.declared(name), "name": plain_name(name)} for name in names],
                 **({} if key is None else {"key": list(map(plain_name, key))})}
+
+    def overwrite(self, selection: Mapping[str, object]) -> None:
+        """Lets the commit delete these rows, and raises now if the broker would refuse that."""
+        self._replaced = dict(selection)
+        self._ask("POST", f"{self._path}/deletions", {**selection, "dryRun": True}, topicId=self._table["topicId"])
+
+    def delete_records(self, table: Mapping[str, Any], places: Any) -> None:
+        """Deletes the rows of a keyed table that were read from these records, unless one has changed since."""
+        for batch in places.to_batches(_MAX_PLACES):
+            rows: List[object] = [{"delete": {}, "partition": row["__partition"], "offset": row["__offset"]} for row in batch.to_pylist()]
+            if rows:
+                body: Dict[str, object] = {"rows": rows, "transaction": self._transaction}
+                self._note_written(self._ask("POST", f"{self._path}/rows", body, topicId=table["topicId"]), "the deletes")
 
     def widen(self, frame: Frame) -> Frame:
         """Gives the table the columns that a frame needs."""
@@ -261,21 +289,26 @@ class _Import:
             raise ApiError(413, f"row {first}{origin}: it has {len(text)} bytes in JSON, and at most {_MAX_ROW_BYTES} can be sent")
         members = {"transaction": self._transaction, **({"columns": partial} if partial else {})}
         body = b'{"rows":[%b],%b' % (text, json.dumps(members)[1:].encode())
+        # The broker then names a row that does not meet the filter.
+        query: Dict[str, object] = {name: value for name, value in self._replaced.items() if name == "filter"}
         try:
             if is_trial:
                 self._call("POST", f"{self._path}/rows/preview", b'{"rows":[%b]}' % text)
                 return
-            answer = self._noted(self._call("POST", f"{self._path}/rows", body, topicId=self._table["topicId"]))
+            answer = self._noted(self._call("POST", f"{self._path}/rows", body, topicId=self._table["topicId"], **query))
         except ApiError as error:
             named = re.match(r"rows\[(\d+)\]: ", str(error))
             if not named and error.status != 422:
                 raise
             number, reason = (int(named[1]), str(error)[named.end():]) if named else (self._first_refused(page), str(error))
             raise ApiError(error.status, f"row {first + number}{origin}: {re.sub('^field ', 'column ', reason)}") from None
+        self._note_written(answer, f"the rows {first} to {first + len(page) - 1}{origin}")
+
+    def _note_written(self, answer: Mapping[str, Any], what: str) -> None:
         self._transaction = answer.get("transaction", self._transaction)
         for record in answer.get("records", ()):
             if not record["written"]:
-                raise ApiError(207, f"the rows {first} to {first + len(page) - 1}{origin} could not all be written: {record['error']}")
+                raise ApiError(207, f"{what} could not all be written: {record['error']}")
 
     def _first_refused(self, page: Any) -> int:
         """The broker's error for a bad key names no row."""
@@ -296,6 +329,9 @@ class _Import:
 
     def commit(self) -> None:
         self._may_be_committed = True
+        if self._replaced:
+            self._ask("POST", f"{self._path}/deletions", {**self._replaced, "transaction": self._transaction}, topicId=self._table["topicId"])
+            return
         self._ask("POST", "/api/v1/imports/end", {"transaction": self._transaction, "commit": True})
 
     def replace(self) -> None:
@@ -304,13 +340,13 @@ class _Import:
             return
         position = None
         try:
-            while position := self._ask("POST", f"{_path(self._topic)}/replacement", {"from": self._stage, "next": position})["next"]:
+            while position := self._ask("POST", f"{topic_path(self._topic)}/replacement", {"from": self._stage, "next": position})["next"]:
                 pass
         except ApiError as error:
             raise ApiError(error.status, f"{error}. The new rows are in the topic {self._stage}, unless the table has them. "
                                          "Repeat the call to finish the replacement") from None
 
-    def undo(self, cause: BaseException) -> None:
+    def _undo(self, cause: BaseException) -> None:
         """Aborts the transaction, and drops a table that it has created; if the abort fails, it raises what is left."""
         try:
             self._ask("POST", "/api/v1/imports/end", {"transaction": self._transaction, "commit": False})
