@@ -1,7 +1,7 @@
 """Random tables, columns and rows."""
 
 from .kinds import DATE, DOUBLE, HUGE, INT, LONG, MONEY, STRING, TIME, decimal
-from .model import USED, Batch, Table
+from .model import USED, Batch, Table, Where
 from .readers import IDS
 
 #: Few names, so that they come again with other types.
@@ -21,8 +21,9 @@ def new_table(dice, is_json):
     # The log must keep the records of a lake table until a step removes them.
     if not is_keyed and (has_lake or dice.random() < 0.2):
         settings["retention.ms"] = str(30 * 86400_000)
-    if not is_keyed and has_lake and dice.random() < 0.4:
-        settings["strom.lake.partition.by"] = f"bucket(2,{USED})"
+    # The column changes, so the rows of an upsert table move between partitions.
+    if has_lake and dice.random() < 0.5:
+        settings["strom.lake.partition.by"] = dice.choice([f"bucket(2,{USED})", USED])
     return Table(is_json, is_keyed, dice.choice([1, 2]), settings)
 
 
@@ -64,3 +65,17 @@ def some(dice, columns):
     """The key and most other columns."""
     kept = dice.choice([name for name in columns if name != "id"])
     return {name: kind for name, kind in columns.items() if name in ("id", kept) or dice.random() < 0.75}
+
+
+def where(dice, table):
+    """A condition with constants from the table's rows."""
+    name = dice.choice(["id", *table.columns])
+    values = [row[name] for row in table.visible if row[name] is not None]
+    sign = dice.choice(["in", "in", "not in", "<", ">=", "is null"]) if values else "is null"
+    return Where(name, table.columns[name], sign, dice.choices(values, k={"is null": 0, "<": 1, ">=": 1}.get(sign, 2)))
+
+
+def replacement(dice, table):
+    """New rows, and a condition that they meet, or None for all rows."""
+    rows, kind = batch(dice, table, dict(table.columns)), table.columns["id"]
+    return rows, Where("id", kind, "in", [*rows.values("id"), kind.id(dice.choice(IDS))]) if dice.random() < 0.8 else None

@@ -1,9 +1,10 @@
 """What a table must be after each change, and which changes it must refuse. Nothing here asks a broker."""
 
+import operator
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
-from .kinds import DOUBLE, INT, LONG, common
+from .kinds import DOUBLE, INT, LONG, Kind, common
 
 #: The column that a table's sum, index or partitioning uses.
 USED = "visits"
@@ -13,7 +14,7 @@ REFUSALS = (
     "a value that does not fit", "a column that the table lacks", "a null key", "a repeated key", "rows for sums",
     "a double for a huge long", "a split of a partition column", "a narrower type", "a greater scale", "a type that records do not fit",
     "a name that is taken", "a change of the key", "a drop of a column in use", "a producer's schema", "another form of the key",
-    "a read that would round",
+    "a read that would round", "a new row outside the condition", "offsets of a keyed table",
 )
 
 
@@ -33,6 +34,30 @@ class Batch(NamedTuple):
 
     def values(self, name):
         return [row[name] for row in self.rows]
+
+
+class Where(NamedTuple):
+    """A condition on one column, whose sign is `is null`, `in`, `not in`, `<` or `>=`."""
+
+    name: str
+    kind: Kind
+    sign: str
+    values: list
+
+    def __str__(self):
+        return self.text(lambda value, kind: f"{value:f}" if kind.is_number else f"'{value}'")
+
+    def text(self, literal, quote=""):
+        listed = ", ".join(literal(value, self.kind) for value in self.values)
+        return f"{quote}{self.name}{quote} {self.sign} {f'({listed})' if 'in' in self.sign else listed}"
+
+    def holds(self, row):
+        value = row.get(self.name)
+        if value is None or self.sign == "is null":
+            return value is None and self.sign == "is null"
+        if "in" in self.sign:
+            return (value in self.values) == (self.sign == "in")
+        return {"<": operator.lt, ">=": operator.ge}[self.sign](value, self.values[0])
 
 
 @dataclass
@@ -94,7 +119,7 @@ class Table:
     def write(self, rows, is_whole=False):
         """Strom's writers set the columns that they name. A producer's record is whole, unless the table merges its fields."""
         for row in rows:
-            key = row["id"] if self.is_keyed else len(self.rows)
+            key = row["id"] if self.is_keyed else len(self.records)
             old, new = self.rows.get(key, {}), dict(row)
             if is_whole and self.merges_fields:
                 new = {name: value for name, value in row.items() if value is not None}
@@ -106,6 +131,11 @@ class Table:
                 new[USED] += old[USED]
             self.rows[key] = old | new
             self.records.append(row)
+
+    def delete(self, where=None):
+        """Returns the number of rows that it deletes, which are all without a condition."""
+        count, self.rows = len(self.rows), {key: row for key, row in self.rows.items() if where and not where.holds(row)}
+        return count - len(self.rows)
 
     def define(self, name, kind):
         self.columns[name] = kind

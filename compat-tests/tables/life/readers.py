@@ -5,7 +5,6 @@ from decimal import Decimal
 
 import strom
 from lib.lake import catalog
-from lib.rows import arrow
 
 from .kinds import Kind, plain
 
@@ -33,8 +32,8 @@ def http(site, name, _):
     for partition in described["partitions"]:
         start, end = partition["startOffset"], partition["endOffset"]
         while start < end:
-            query = {"from": start, "to": end} | ({"snapshotOffset": end} if described["key"] else {})
-            page, start = arrow(site.api, f"/topics/{name}/partitions/{partition['partition']}/rows", None, 200, **query)
+            query = {"from": start, "to": end, "revision": described["deletions"]["revision"]} | ({"snapshotOffset": end} if described["key"] else {})
+            page, start = site.page(f"/topics/{name}/partitions/{partition['partition']}/rows", None, **query)
             found, more = of_arrow(page)
             assert found == columns, f"a page has the columns {found}, and /table has {columns}"
             rows += more
@@ -45,7 +44,7 @@ def lookups(site, name, table):
     """Asks the index for all keys."""
     keys = [[table.columns["id"].id(number)] for number in IDS]
     body = {"by": site.call("GET", f"/topics/{name}/table")["key"], "values": keys}
-    return of_arrow(arrow(site.api, f"/topics/{name}/lookups", json.dumps(body, default=int), 200)[0])
+    return of_arrow(site.page(f"/topics/{name}/lookups", json.dumps(body, default=int))[0])
 
 
 def python(site, name, _):

@@ -7,13 +7,16 @@
 5. A field id never changes its field, and no schema id disappears.
 6. A table that is dropped and created again equals one with a fresh name.
 7. A key has one row, which includes each acknowledged change once.
-8. A row vanishes only by a deletion, or by a retention that `table describe` shows.
+8. A row vanishes only by a deletion, an expiry, or by a retention that `table describe` shows.
 9. A topic's own settings include nothing from `strom.table.`.
+10. A replacement of rows leaves all the old rows or all the new ones, also through a crash.
 
 The model obeys the rules 2, 3, 4, 7 and 8, so `check_reader` checks them together with rule 1.
 """
 
 import re
+
+import strom
 
 from . import readers
 
@@ -25,6 +28,21 @@ def check_reader(reader, site, name, table):
     missing = table.visible
     surplus = [row for row in rows if row not in missing or missing.remove(row)]
     assert not (missing or surplus), f"{reader.__name__} lacks the rows\n{missing}, and has instead\n{surplus}"
+
+
+def is_replaced(site, name, old, new):
+    """Rule 10. Returns whether the table has other rows than the old ones, which must then be the new ones."""
+    try:
+        check_reader(readers.python, site, name, old)
+    except strom.ApiError as error:
+        # The brokers have finished the replacement during the read.
+        assert error.status == 410, error
+    except AssertionError:
+        pass
+    else:
+        return False
+    check_reader(readers.python, site, name, new)
+    return True
 
 
 def settings_of(site, name):

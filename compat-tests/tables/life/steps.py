@@ -18,7 +18,7 @@ def step(weight, when=lambda table: True, needs_table=True, among=STEPS):
     def declare(function):
         @functools.wraps(function)
         def guarded(history):
-            return (history.table is not None) == needs_table and (not needs_table or when(history.table)) and function(history, history.dice, history.table)
+            return (history.table is not None) == needs_table and (not needs_table or bool(when(history.table))) and function(history, history.dice, history.table)
 
         among[guarded] = weight
         return guarded
@@ -66,6 +66,7 @@ def create(history, dice, _):
         table.write(batch.rows)
         history.state.table = table
         history.counts.update([f"{format} {'merged' if table.merge else 'keyed' if key else 'append'}{' with a lake' * table.has_lake}"])
+        history.counts["a partitioned upsert table"] += table.is_keyed and "strom.lake.partition.by" in table.settings
         if history.state.has_had_table:
             history.counts["create again"] += 1
             make(fresh := f"fresh{history.seed}_{len(history.log)}")
@@ -374,13 +375,23 @@ def trim(history, _, table):
 
 
 @step(2)
-def crash(history, *_):
-    history.attempt("kill and start the broker", history.site.crash)
+def crash(history, dice, _):
+    history.attempt("kill and start a broker", lambda: history.site.crash(dice, history.name))
+
+
+@step(15)
+def fail_over(history, dice, table):
+    """The other brokers must give the table's rows while one is away."""
+    if not history.site.cluster:
+        return False
+    history.note("read while a broker is dead")
+    with history.site.outage(dice, history.name):
+        rules.check_reader(readers.http, history.site, history.name, table)
 
 
 @step(6)
 def restart_with_backup(history, *_):
-    if history.site.bucket or history.backup:
+    if history.site.bucket or history.site.cluster or history.backup:
         return False
     history.attempt("stop, back up and start the broker", history.site.back_up)
     history.backup = copy.deepcopy(history.state)

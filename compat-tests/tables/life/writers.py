@@ -34,8 +34,14 @@ def http(site, dice, name, batch, table):
     change(site, name, "insert", spelled(dice, batch), **named)
 
 
+def uncommitted(site, dice, name, batch):
+    """Returns the transaction of an import that has written the rows."""
+    transaction = site.call("POST", "/imports", {}, timeoutMs="max")["transaction"]
+    return change(site, name, "insert", spelled(dice, batch), transaction=transaction)["transaction"]
+
+
 def change(site, name, verb, rows, **more):
-    site.call("POST", f"/topics/{name}/rows", to_json({"rows": [{verb: row} for row in rows]} | more).encode())
+    return site.call("POST", f"/topics/{name}/rows", to_json({"rows": [{verb: row} for row in rows]} | more).encode())
 
 
 def load(site, dice, name, batch, _, *options):
@@ -57,9 +63,14 @@ def python(site, dice, name, batch, _, is_typed=False, **options):
     frame(site, name, rows, **options)
 
 
-def frame(site, name, rows, **options):
+def frame(site, name, rows, function=strom.write, **options):
+    call(site, function, name, rows=rows, **options)
+
+
+def call(site, function, name, **options):
+    """Calls a function of the Python package."""
     try:
-        strom.write(topic=name, rows=rows, **site.python, **options)
+        return function(topic=name, **site.python, **options)
     except (strom.ApiError, ValueError) as error:
         if getattr(error, "status", 400) not in (400, 409, 422):
             raise
