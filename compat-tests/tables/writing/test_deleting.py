@@ -89,7 +89,8 @@ def test_a_row_that_does_not_match_changes_nothing(api):
 def test_a_repeated_call_deletes_no_new_row_and_the_later_replacement_wins(api):
     load(api, "twice", day(1, 1) + day(2, 2), "--partitions", "1")
     first, second, other = (imported(api, "twice", new) for new in (day(1, 3), day(1, 4), day(2, 5)))
-    assert [delete(api, "twice", filter=ONE, transaction=second)[name] for name in ("deleted", "written")] == [1, 1]
+    answer = delete(api, "twice", filter=ONE, transaction=second)
+    assert (answer["deleted"], answer["written"]) == (1, 1)
     assert rows(api, "twice") == day(1, 4) + day(2, 2)
     delete(api, "twice", filter=TWO, transaction=other)
     delete(api, "twice", filter=ONE, transaction=first)
@@ -161,12 +162,18 @@ def test_what_is_not_sound_is_refused(api):
     assert rows(api, "own") == day(1, 1) == rows(api, "safe")
 
 
+@pytest.mark.release
 def test_scattered_rows_are_deleted_up_to_a_limit(api):
-    load(api, "mixed", [(f"2026-12-0{1 + n % 2}", n) for n in range(200_000)], "--partitions", "1")
-    assert "too many places" in delete(api, "mixed", 409, filter=ONE)["message"]
-    assert delete(api, "mixed", filter=f"{ONE} and n < 160000")["deleted"] == 80_000
-    assert len(read(api, "mixed", "n")) == 120_000
-    assert delete(api, "mixed", filter="n < 199999")["deleted"] == 119_999 and rows(api, "mixed") == day(2, 199_999)
+    Topic(api, "mixed", {"odd": "boolean", "n": "long"}).write({"odd": n % 2 == 1, "n": n} for n in range(200_000))
+
+    def deleted(filter):
+        while (answer := api.send("POST", "/topics/mixed/deletions", {"filter": filter}))[0] == 503:
+            assert "being searched" in answer[1]["error"]["message"]
+        return answer[1].get("deleted") or answer[1]["error"]["message"]
+
+    assert "too many places" in deleted("odd = true")
+    assert deleted("odd = true and n < 180000") == 90_000 and len(read(api, "mixed", "n")) == 110_000
+    assert deleted("n < 199998") == 109_998 and tuples(read(api, "mixed", "n")) == [(199_998,), (199_999,)]
 
 
 def test_records_that_get_the_offsets_of_deleted_ones_are_rows():
@@ -211,6 +218,7 @@ def test_a_replacement_whose_broker_is_killed_ends_as_its_transaction_does(end):
         assert rows(api, "t") == (old if end == "abort" else day(1, 4) + day(2, 3))
 
 
+@pytest.mark.release
 def test_readers_at_any_broker_get_one_whole_day():
     with Cluster.joined(3, [*SERVED, *FEW]) as cluster, ThreadPoolExecutor() as pool:
         apis = [Api(node) for node in cluster.nodes]
