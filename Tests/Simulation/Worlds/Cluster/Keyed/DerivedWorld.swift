@@ -26,6 +26,8 @@ package final class DerivedWorld: SeededWorld {
     private let model: MergeModel?
     private let isPartitioned: Bool
     private let expires: Bool
+    /// Whether all rows must expire in the end, which needs right clocks; others are hours or days apart.
+    private let expiresAll: Bool
     private var writers: [SimulatedKeyWriter] = []
     private var keys: HashedKeys
     /// The number of partitions that the operator has last asked for, and not cancelled.
@@ -49,6 +51,8 @@ package final class DerivedWorld: SeededWorld {
                 engine: world.random.pick(MergeModel.engines),
                 ignoresDeletes: world.random.happens(0.3))
         expires = seed % 4 == 2 && model?.ignoresDeletes == false
+        expiresAll = expires && seed % 8 == 6
+        if expiresAll { world.correctClocks() }
         keys = HashedKeys(partitionCount: 2) { [unowned world] in
             world.newestImage?.topics[Self.name]?.partitions.count
         }
@@ -63,6 +67,7 @@ package final class DerivedWorld: SeededWorld {
             try world.pass(world.random.number(in: 10..<600))
             if model == nil, step > 2 { try operate() }
             world.causeFaults()
+            if expiresAll { world.correctClocks() }
             try world.diskless?.takeStep(in: world)
             try world.changeLake()
             if isPartitioned { try world.changePartitioning(of: Self.name) }
@@ -198,7 +203,6 @@ package final class DerivedWorld: SeededWorld {
             round += 1
             return false
         }
-        let expiresAll: Bool = expires && world.random.happens(0.5)
         if expires, !expiresAll { try endExpiry() }
         try world.pass(300)
         for writer in writers { writer.stop() }
