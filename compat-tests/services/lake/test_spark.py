@@ -171,15 +171,14 @@ def test_every_procedure_fails_without_harm(table: Table) -> None:
 def test_spark_reads_rows_that_move_between_partitions(table: Table) -> None:
     """Spark applies only the delete files of the partitions that its filter leaves."""
     strom(table.broker, "config", "set", "--topic", "t", "strom.lake.maintenance=false")
-    for terms in "bucket(4,value)", "truncate(2,value)":
-        strom(table.broker, "config", "set", "--topic", "t", f"strom.lake.partition.by={terms}")
-        table.produce(40)
-        table.check()
     with table.pause:
-        table.produce(40)
-        table.check()
+        # The keys repeat after 70 records, so the second 50 replace 30 of the first.
+        for terms in "bucket(4,value)", "truncate(2,value)":
+            strom(table.broker, "config", "set", "--topic", "t", f"strom.lake.partition.by={terms}")
+            table.produce(40)
+            table.check()
         assert len({row["spec_id"] for row in table.ask("SELECT spec_id FROM {table}.delete_files")}) >= 2
-        for first in range(table.count - 120, table.count, 20):
+        for first in range(table.count - 100, table.count, 20):
             values = [str(number) for number in range(first, first + 20)]
             found = table.ask(f"SELECT value FROM {{table}} WHERE value IN {tuple(values)}")
             assert sorted(row["value"] for row in found) == [value for value in values if value in table.rows.values()]
