@@ -20,6 +20,8 @@ struct ErasedRecords {
     private let lake: LakeClient
     private let isKeyed: Bool
     private let runs: OffsetRuns
+    /// With those whose rows stay, because only other bytes of them match.
+    private(set) var count: Int64 = 0
 
     private static let batchBytes: Int = 16 << 10
     /// The advice names at most so many partitions.
@@ -36,17 +38,19 @@ struct ErasedRecords {
         self.lake = lake
         self.isKeyed = isKeyed
         let versions: [LogVersion] = leaders.versions
-        runs = OffsetRuns(
-            try zip(leaders.partitions, leaders.stableRanges()).map { partition, log in
+        var layers: [OffsetRuns.Layer] = []
+        for (partition, log) in try zip(leaders.partitions, leaders.stableRanges()) {
+            let (offsets, otherCount): (RangeSet<Int64>, Int64) = try lake.matches(
+                of: deletion, in: log, of: PartitionName(leaders.name, partition))
+            layers.append(
                 OffsetRuns.Layer(
                     partition: partition, epoch: versions[Int(partition)].epoch.rawValue,
-                    lossCount: versions[Int(partition)].lossCount,
-                    try lake.matches(
-                        of: deletion, in: log, of: PartitionName(leaders.name, partition)))
-            })
+                    lossCount: versions[Int(partition)].lossCount, offsets))
+            count += otherCount
+        }
+        runs = OffsetRuns(layers)
+        count += runs.offsetCount
     }
-
-    var count: Int64 { runs.offsetCount }
 
     /// Takes their rows from all readers of rows.
     func hide() throws {
@@ -108,7 +112,7 @@ struct ErasedRecords {
 
     /// Says what consumers can still read, and what removes that; nil if there is nothing.
     var notice: String? {
-        guard !runs.isEmpty else { return nil }
+        guard count > 0 else { return nil }
         let name: String = leaders.name
         let fact: String =
             "consumers of \(name) can still read \(Count.of(Int(count), "matching record"))"
@@ -119,7 +123,7 @@ struct ErasedRecords {
         }
         let layers: [OffsetRuns.Layer] = runs.layers
         let commands: [String] =
-            layers.count > Self.maxNamed
+            layers.count > Self.maxNamed || count > runs.offsetCount
             ? [commandLine("topic delete-records", name, options: " --before end")]
             : layers.map {
                 let end: Int64 = $0.offsets.ranges.last?.upperBound ?? 0

@@ -141,13 +141,16 @@ package struct LakeClient {
         }
     }
 
-    /// Returns the offsets of a partition's committed records that meet the condition of a deletion.
+    /// Returns the offsets of a partition's committed records whose rows meet the condition of a deletion.
+    ///
+    /// `otherCount` counts the records that match only in bytes which are not in their rows.
     package func matches(
         of deletion: AskLakeRequest.Deletion, in log: Range<Offset>, of partition: PartitionName
-    ) throws -> RangeSet<Int64> {
+    ) throws -> (offsets: RangeSet<Int64>, otherCount: Int64) {
         var request: AskLakeRequest = .init(.matches, table: partition.topic, timeoutMs: timeoutMs)
         request.deletion = deletion
         var runs: [Range<Int64>] = []
+        var otherCount: Int64 = 0
         var next: Int64 = log.lowerBound.rawValue
         while next < log.upperBound.rawValue {
             request.partitions = [
@@ -170,9 +173,10 @@ package struct LakeClient {
             runs += stride(from: 1, to: report.runs.count, by: 2).map {
                 report.runs[$0 - 1]..<max(report.runs[$0 - 1], report.runs[$0])
             }
+            otherCount += response.deletions.first?.hiddenRows ?? 0
             next = report.isAtEnd ? .max : report.nextOffset
         }
-        return RangeSet(runs)
+        return (RangeSet(runs), otherCount)
     }
 
     /// Takes records of a topic from all readers of rows.

@@ -64,7 +64,8 @@ def test_erased_values_leave_all_formats_through_a_kill(shop) -> None:
     for reader, table in readings(broker, "t"):
         assert sorted(table["email"].to_pylist()) == ["bob", "cem", "dan"], reader
     assert [rows["email"].to_pylist() for rows, _ in lake.follow(f"http://{broker.admin}", "t", start=position, wait=False)] == [["dan"]]
-    assert strom(broker, "lake", "verify", "t")[0]["deletedRows"] == 4
+    # The records are no rows for any reader, so the table lacks none.
+    assert strom(broker, "lake", "verify", "t")[0]["deletedRows"] == 0
     assert set(holders(broker.home, *secrets)) == {"data/t-0/00000000000000000000.log"}
 
 
@@ -76,7 +77,7 @@ def test_erased_keys_leave_histories_hidden_rows_and_tables_without_a_topic(brok
     assert "keys or fields" in strom(broker, "lake", "delete", "t", "--where", "offset = 0", code=1)
     assert delete(broker, "t", "key = 'Ann'", "--grace", "0s") == [(1, 1), (3, 0), (2, 0)]
     await_none(folder, b"Ann@")
-    assert [found["deletedRows"] for found in strom(broker, "lake", "verify")] == [1, 2, 2]
+    assert [found["deletedRows"] for found in strom(broker, "lake", "verify")] == [0, 2, 2]
     write(broker, "Ann:2 Bob:2 c:2")
     strom(broker, "topic", "delete", "t")
     assert [rows for rows, _ in delete(broker, "t", "value = 'Bob@old'", "--grace", "0s")] == [0, 2, 2]
