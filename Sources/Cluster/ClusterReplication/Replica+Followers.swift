@@ -25,6 +25,9 @@ extension Replica {
                 if canLead { state.hasSuccessor = true }
                 return (state.successors == nil ? nil : .now, false, [])
             }
+            // If this fetch was held up in a cut, the follower's newer session must read the partition again.
+            let sessions: [LoopWatch] =
+                state.inSync.hasPassed(offset, follower) ? state.followerWatches.take() : []
             let isKnown = state.inSync.note(
                 follower, brokerEpoch: brokerEpoch, end: offset, leaderEnd: state.endOffset, at: now
             )
@@ -32,7 +35,7 @@ extension Replica {
             let next: NextProposal? =
                 state.canJoin(follower)
                 ? .now : state.inSync.timeFollowers(at: now) ? .inEachRound : nil
-            return (next, state.inSync.isStuck(follower), state.advance())
+            return (next, state.inSync.isStuck(follower), state.advance().and(sessions))
         }
         tell(loops)
         if isStuck { examine(at: offset) }

@@ -31,6 +31,22 @@ import Testing
         #expect(proposal?.members.map(\.id) == (isr.contains(3) ? [3] : nil))
     }
 
+    @Test func `a fetch that comes late makes the newer session read the partition again`() throws {
+        let world = CopiedPartition(copies: 2)
+        world.elect(1, isr: [1, 2])
+        let leader = world[1].replica
+        let now = world[1].network.now
+        try world.append("a", to: 1)
+        world.settle([1])
+        let end = leader.status.endOffset
+        _ = leader.note(fetchBy: 2, brokerEpoch: 2, at: end, ReadRequest(), now: now)
+        let seen = leader.changeCount.value
+        _ = leader.note(fetchBy: 2, brokerEpoch: 2, at: end, ReadRequest(), now: now)
+        #expect(leader.changeCount.value == seen)
+        _ = leader.note(fetchBy: 2, brokerEpoch: 2, at: .zero, ReadRequest(), now: now)
+        #expect(leader.changeCount.value != seen)
+    }
+
     /// Broker 1 leads alone, and the others have fetched all that it has.
     private func caughtUp() -> (CopiedPartition, Replica, Instant) {
         let world = CopiedPartition(copies: 3)

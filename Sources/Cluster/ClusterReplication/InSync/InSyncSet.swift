@@ -132,6 +132,11 @@ package struct InSyncSet: Sendable {
         return true
     }
 
+    /// Whether a follower has fetched from a later offset before.
+    func hasPassed(_ offset: Offset, _ id: Int32) -> Bool {
+        followers.contains { $0.id == id && $0.end ?? offset > offset }
+    }
+
     /// Notes that a follower has deleted everything before `start`; false if that was known.
     mutating func note(start: Offset, of id: Int32) -> Bool {
         if let index = strangers.firstIndex(where: { $0.id == id }) {
