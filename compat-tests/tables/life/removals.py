@@ -99,7 +99,7 @@ def overwrite(history, dice, table):
 def overwrite_through_a_crash(history, dice, table):
     """Rule 10. A broker dies at some moment of the call, which its client then repeats or gives up."""
     site, name, (batch, where) = history.site, history.name, choices.replacement(dice, table)
-    moment, repeats, old = 4 * dice.random(), dice.random() < 0.5, copy.deepcopy(table)
+    moment, repeats, old = 4 * dice.random() ** 2, dice.random() < 0.5, copy.deepcopy(table)
     history.note(f"overwrite where {where}, kill after {moment:.1f} times a dry run, and {'repeat' if repeats else 'abort'}: {shown(batch)}")
     body = selection(where) | {"transaction": (transaction := writers.uncommitted(site, dice, name, batch))}
     began = time.monotonic()
