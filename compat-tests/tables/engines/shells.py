@@ -264,3 +264,7 @@ class Spark(Shell):
     def save(self, query, topic, **options):
         """Writes the rows of a query with `format("strom")`."""
         self.ask(query=query, options=self.access | {"topic": topic} | options)
+
+    def overwrite(self, table, query, condition=None):
+        """Replaces the rows that meet a condition by those of a query, or without one their partitions."""
+        self.ask(overwritten=f"strom.{table}", query=query, condition=condition)

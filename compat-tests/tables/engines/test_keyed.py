@@ -82,7 +82,7 @@ def test_changes_that_a_table_does_not_allow_are_refused(engine):
     Topic(engine.api, "unkeyed", producers.FIELDS).write([{"id": 1, "n": 0}])
     for statement, words in {
         "UPDATE kept SET id = id + 100": "cannot change id", "DELETE FROM kept WHERE id = 1": "strom.deletes=refuse",
-        "UPDATE unkeyed SET n = 1": "UPDATE needs a primary key", "DELETE FROM unkeyed": "DELETE needs a primary key",
+        "UPDATE unkeyed SET n = 1": "UPDATE needs a primary key", "TRUNCATE TABLE kept": "strom.deletes=refuse",
     }.items():
         assert words in (found := failure(engine.batch, statement)), found
     assert rows(engine.api, "kept") == [(n, 0) for n in IDS]

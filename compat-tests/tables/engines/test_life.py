@@ -8,6 +8,7 @@ from decimal import Decimal
 import pytest
 from build import FLINK_21, FLINK_VERSIONS, SPARK_VERSIONS
 
+from tables.life import removals  # noqa: F401
 from tables.life.history import History
 from tables.life.kinds import DATE, DOUBLE, INT, LONG, STRING, TIME, Kind, decimal, plain
 from tables.life.site import SETTINGS, Refused, Site
@@ -54,14 +55,20 @@ class Engine:
         rows = [dict(zip(columns, row, strict=True)) for row in self.run(f"SELECT * FROM {name}")]
         return own, [{column: value(row[column], kind) for column, kind in own.items()} for row in rows]
 
-    def insert(self, name, batch):
-        def literal(value, kind):
-            if value and kind == TIME and self.is_flink:
-                value = value.replace("T", " ").removesuffix("Z")
-            return f"CAST({'NULL' if value is None else repr(str(value))} AS {self.type_of(kind)})"
+    def literal(self, value, kind):
+        if value and kind == TIME and self.is_flink:
+            value = value.replace("T", " ").removesuffix("Z")
+        return f"CAST({'NULL' if value is None else repr(str(value))} AS {self.type_of(kind)})"
 
-        rows = [", ".join(literal(row[column], kind) for column, kind in batch.columns.items()) for row in batch.rows]
-        self.run(f"INSERT INTO {name} ({', '.join(f'`{column}`' for column in batch.columns)}) VALUES ({'), ('.join(rows)})")
+    def insert(self, name, batch, verb="INTO"):
+        rows = [", ".join(self.literal(row[column], kind) for column, kind in batch.columns.items()) for row in batch.rows]
+        self.run(f"INSERT {verb} {name} ({', '.join(f'`{column}`' for column in batch.columns)}) VALUES ({'), ('.join(rows)})")
+
+    def delete(self, name, where):
+        self.run(f"DELETE FROM {name} WHERE {where.text(self.literal, '`')}")
+
+    def truncate(self, name):
+        self.run(f"TRUNCATE TABLE {name}")
 
     def write_back(self, name):
         self.run(f"INSERT INTO {name} SELECT * FROM {name}")

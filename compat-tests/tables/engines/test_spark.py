@@ -58,9 +58,8 @@ def test_10_a_stream_restarts_exactly(spark):
     assert "scan.start" in failure(spark.stream, "strom.events", ["n"], folder, {"startingOffsets": "latest"})
 
 
-def test_a_table_is_replaced_but_not_overwritten(spark):
+def test_a_table_is_replaced(spark):
     for n in 1, 2:
         spark.sql(f"CREATE OR REPLACE TABLE strom.replaced AS SELECT {n} AS n")
-    assert "cannot be overwritten" in failure(spark.sql, "INSERT OVERWRITE strom.replaced VALUES (3)")
     assert spark.sql("SELECT * FROM strom.replaced") == [[2]]
     assert "needs a name" in failure(spark.sql, "CREATE TABLE strom.odd (`a b` INT)")

@@ -1,6 +1,7 @@
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
+import org.apache.spark.sql.functions;
 import org.apache.spark.sql.streaming.DataStreamReader;
 import org.apache.spark.sql.streaming.StreamingQuery;
 import org.apache.spark.sql.streaming.StreamingQueryProgress;
@@ -38,6 +39,17 @@ public final class SparkShell {
                     spark.read().format("strom").schema(schema).options(options).load();
             // As in most queries, the projection makes Spark ask for the metadata columns.
             return collect(loaded.select("*"));
+        }
+        if (request.has("overwritten")) {
+            var writer =
+                    spark.sql(request.get("query").text())
+                            .writeTo(request.get("overwritten").text());
+            if (request.get("condition").value == null) {
+                writer.overwritePartitions();
+            } else {
+                writer.overwrite(functions.expr(request.get("condition").text()));
+            }
+            return null;
         }
         if (request.has("query")) {
             Dataset<Row> given = spark.sql(request.get("query").text());

@@ -156,6 +156,13 @@ public final class Api {
                 try {
                     return exchange(method, order.get(attempt % order.size()), path, body);
                 } catch (StromException error) {
+                    // A long search for rows to delete goes on where this broker has left it.
+                    if (error.status() == 503 && error.getMessage().contains("is being searched")) {
+                        end = Instant.now().plus(patience);
+                        attempt--;
+                        Thread.sleep(50);
+                        continue;
+                    }
                     boolean mayPass = error.status() == 0 || RETRIABLE.contains(error.status());
                     boolean mayDiffer = mayPass || error.status() == 404;
                     // Another broker may already know a new topic.

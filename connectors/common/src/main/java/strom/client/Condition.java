@@ -61,7 +61,7 @@ public final class Condition extends Value implements Serializable {
                 && text.chars().filter(letter -> letter == '(').count() <= MAX_GROUPS;
     }
 
-    private static String name(TableField field) {
+    static String name(TableField field) {
         return '"' + field.path.replace(".", "\".\"") + '"';
     }
 
@@ -102,7 +102,7 @@ public final class Condition extends Value implements Serializable {
     }
 
     /** Returns null for a value that a filter cannot spell. */
-    private static String literal(Column column, Object value) {
+    static String literal(Column column, Object value) {
         if (value instanceof Object[] || column.kind == Column.Kind.BINARY) {
             return null;
         }

@@ -127,6 +127,7 @@ public final class PageReader {
                 + (range.logVersion.isEmpty() ? "" : "&logVersion=" + Api.escape(range.logVersion))
                 + (origin.isEmpty() ? "" : "&origin=" + Api.escape(origin))
                 + (scan.options.skipsLostOffsets ? "&lostOffsets=skip" : "")
+                + (range.revision < 0 ? "" : "&revision=" + range.revision)
                 + (wantsChanges ? "&changes=true" : "")
                 + (range.snapshot < 0 ? "" : "&snapshotOffset=" + range.snapshot);
     }

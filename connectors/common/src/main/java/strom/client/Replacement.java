@@ -105,14 +105,8 @@ public final class Replacement implements Serializable {
                         new RecordEncoder(
                                 new Tables(old.connection()).replace(old.topic(), table, true),
                                 scan.fields))) {
-            for (RowRange range : scan.plan(source, RowScan.EARLIEST, true)) {
-                PageReader reader = new PageReader(scan, range);
-                for (RowRange rest = range; !rest.isDone(); ) {
-                    PageReader.Page page = reader.next(500);
-                    page.rows.forEach(row -> producer.send(row, false));
-                    rest = page.rest;
-                }
-            }
+            scan.forEachRow(
+                    scan.plan(source, RowScan.EARLIEST, true), row -> producer.send(row, false));
             producer.flush();
         } catch (RuntimeException error) {
             throw new StromException(

@@ -138,7 +138,7 @@ public final class RowProducer implements AutoCloseable {
     }
 
     /** Commits its transaction with all rows that it was given. */
-    public void commit() {
+    void commit() {
         flush();
         writer.commit();
     }

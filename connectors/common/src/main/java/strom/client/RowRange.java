@@ -31,8 +31,23 @@ public final class RowRange implements Serializable {
      */
     public final String planId;
 
+    /** Lets the broker notice if rows were deleted since a bounded read began; -1 for a stream. */
+    public final long revision;
+
     public RowRange(
             int partition, long from, long to, long snapshot, String logVersion, String planId) {
+        this(partition, from, to, snapshot, logVersion, planId, -1);
+    }
+
+    public RowRange(
+            int partition,
+            long from,
+            long to,
+            long snapshot,
+            String logVersion,
+            String planId,
+            long revision) {
+        this.revision = revision;
         this.partition = partition;
         this.from = from;
         this.to = to;
@@ -42,7 +57,7 @@ public final class RowRange implements Serializable {
     }
 
     public RowRange at(long next, String version) {
-        return new RowRange(partition, next, to, snapshot, version, planId);
+        return new RowRange(partition, next, to, snapshot, version, planId, revision);
     }
 
     /**
@@ -51,7 +66,7 @@ public final class RowRange implements Serializable {
      */
     List<RowRange> split(Rescaling step) {
         List<RowRange> ranges = new ArrayList<>();
-        ranges.add(new RowRange(partition, from, to, snapshot, logVersion, step.planId));
+        ranges.add(new RowRange(partition, from, to, snapshot, logVersion, step.planId, revision));
         long end = step.ends.get(partition);
         for (int child = partition + step.from; child < step.to; child += step.from) {
             ranges.add(
@@ -61,7 +76,8 @@ public final class RowRange implements Serializable {
                             to == Long.MAX_VALUE ? to : Math.min(to, end),
                             Math.min(snapshot, end),
                             "",
-                            step.planId));
+                            step.planId,
+                            revision));
         }
         return ranges;
     }

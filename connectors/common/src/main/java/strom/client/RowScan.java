@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -154,7 +155,8 @@ public final class RowScan extends Value implements Serializable {
                             // A group goes on at the end, and would never get the open
                             // transactions.
                             options.group.isEmpty() ? each.logVersion : "",
-                            located.planId()));
+                            located.planId(),
+                            isBounded ? located.deletionsRevision() : -1));
         }
         return ranges;
     }
@@ -179,6 +181,19 @@ public final class RowScan extends Value implements Serializable {
                                         "",
                                         now.id()))
                 .collect(Collectors.toList());
+    }
+
+    /** Reads bounded ranges in the calling thread, with those to which their keys have moved. */
+    void forEachRow(List<RowRange> ranges, Consumer<Object[]> action) {
+        for (RowRange range : ranges) {
+            PageReader reader = new PageReader(this, range);
+            for (RowRange rest = range; !rest.isDone(); ) {
+                PageReader.Page page = reader.next(500);
+                page.rows.forEach(action);
+                forEachRow(page.children, action);
+                rest = page.rest;
+            }
+        }
     }
 
     /** Returns what has become of a range in the rescalings since its plan; itself comes first. */

@@ -12,6 +12,9 @@ public enum Statement {
 
     /** Throws unless a table allows it, so that a statement fails before it has read a row. */
     public void check(TopicTable table) {
+        if (this == DELETE && !table.isKeyed()) {
+            throw ExactFilter.refusal(name(), table);
+        }
         if (!table.isKeyed()) {
             throw new StromException(
                     this

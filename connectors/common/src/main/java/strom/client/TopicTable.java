@@ -209,20 +209,22 @@ public final class TopicTable implements Serializable {
      */
     public Map<String, String> lakeSettings() {
         try {
-            return api().call("GET", Api.topicPath(topic()) + "/configs", null).items().stream()
-                    .filter(each -> each.get("source").text().equals("topic"))
-                    .map(each -> Map.entry(each.get("key").text(), each.get("value").text()))
-                    .filter(
-                            each ->
-                                    Set.of(Tables.LAKE, PartitionTerm.SETTING)
-                                            .contains(each.getKey()))
-                    .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
+            return requireLakeSettings();
         } catch (StromException error) {
             if (error.status() != 403) {
                 throw error;
             }
             return Map.of();
         }
+    }
+
+    /** The same, but it throws for such a user. */
+    Map<String, String> requireLakeSettings() {
+        return api().call("GET", Api.topicPath(topic()) + "/configs", null).items().stream()
+                .filter(each -> each.get("source").text().equals("topic"))
+                .map(each -> Map.entry(each.get("key").text(), each.get("value").text()))
+                .filter(each -> Set.of(Tables.LAKE, PartitionTerm.SETTING).contains(each.getKey()))
+                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
     }
 
     /** The names of the columns that a statement has declared as NOT NULL. */
@@ -290,6 +292,13 @@ public final class TopicTable implements Serializable {
                 && get("columns").items().stream()
                         .filter(each -> each.get("name").text().equals(column.name))
                         .anyMatch(each -> each.get("splitFrom").value != null);
+    }
+
+    /** Whether a field has several columns, all of which a filter on it compares. */
+    boolean isSplit(TableField field) {
+        return isSecond(field.column)
+                || get("columns").items().stream()
+                        .anyMatch(each -> each.get("splitFrom").text().equals(field.path));
     }
 
     /** Shows a warning about this topic, once in each process. */
@@ -397,6 +406,11 @@ public final class TopicTable implements Serializable {
 
     public boolean hasDeletes() {
         return get("deletes").isTrue();
+    }
+
+    /** It rises whenever rows are deleted by their offsets; -1 if the broker does not tell it. */
+    long deletionsRevision() {
+        return get("deletions").value == null ? -1 : get("deletions").get("revision").number();
     }
 
     /** Throws if the broker would refuse to delete the topic, so that nothing else is changed. */

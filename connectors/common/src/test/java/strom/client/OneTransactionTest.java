@@ -17,6 +17,6 @@ public class OneTransactionTest {
         RecordEncoder encoder = new RecordEncoder(table, List.of(TableField.VALUE));
         assertEquals(
                 Optional.empty(),
-                new OneTransaction().begin(encoder, new RowProducer.Listener() {}));
+                new OneTransaction(null).begin(encoder, new RowProducer.Listener() {}));
     }
 }

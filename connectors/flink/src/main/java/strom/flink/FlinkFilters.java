@@ -28,7 +28,7 @@ import java.util.Optional;
 
 /** Translates Flink's filters into conditions for the broker. */
 final class FlinkFilters {
-    private static final Map<FunctionDefinition, String> SIGNS =
+    static final Map<FunctionDefinition, String> SIGNS =
             Map.of(
                     BuiltInFunctionDefinitions.EQUALS,
                     "=",
@@ -170,7 +170,7 @@ final class FlinkFilters {
     }
 
     /** The time without a zone that a literal is or spells. */
-    private static Optional<LocalDateTime> wallTime(ValueLiteralExpression literal) {
+    static Optional<LocalDateTime> wallTime(ValueLiteralExpression literal) {
         try {
             return literal.getValueAs(String.class)
                     .map(text -> text.contains(" ") ? text.replace(' ', 'T') : text + "T00:00:00")
@@ -193,7 +193,7 @@ final class FlinkFilters {
     }
 
     /** The literal as a value of a column with this type. */
-    private static Optional<?> value(ValueLiteralExpression literal, LogicalType type) {
+    static Optional<?> value(ValueLiteralExpression literal, LogicalType type) {
         LogicalType given = literal.getOutputDataType().getLogicalType();
         switch (type.getTypeRoot()) {
             case TINYINT:

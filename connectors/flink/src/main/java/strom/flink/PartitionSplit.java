@@ -39,7 +39,9 @@ final class PartitionSplit implements SourceSplit {
                 "snapshot",
                 range.snapshot,
                 "logVersion",
-                range.logVersion);
+                range.logVersion,
+                "revision",
+                range.revision);
     }
 
     static PartitionSplit of(Json json) {
@@ -50,6 +52,7 @@ final class PartitionSplit implements SourceSplit {
                         json.get("to").number(),
                         json.get("snapshot").number(),
                         json.get("logVersion").text(),
-                        json.get("topicId").text()));
+                        json.get("topicId").text(),
+                        json.has("revision") ? json.get("revision").number() : -1));
     }
 }

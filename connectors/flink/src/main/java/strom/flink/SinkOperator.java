@@ -128,9 +128,11 @@ final class SinkOperator extends AbstractStreamOperator<Void>
                             ? new RowProducer(encoder, null, this)
                             : pool.begin(id -> new RowProducer(encoder, id, this));
         }
-        producer.send(
-                converter.values(element.getValue()),
-                kind == RowKind.DELETE || kind == RowKind.UPDATE_BEFORE);
+        Object[] row = converter.values(element.getValue());
+        producer.send(row, kind == RowKind.DELETE || kind == RowKind.UPDATE_BEFORE);
+        if (whole != null) {
+            whole.add(row);
+        }
         records.inc();
     }
 
@@ -138,7 +140,7 @@ final class SinkOperator extends AbstractStreamOperator<Void>
     public void finish() {
         flush();
         if (whole != null && producer != null) {
-            producer.commit();
+            whole.commit(producer);
         }
     }
 

@@ -5,6 +5,7 @@ import org.apache.flink.configuration.ConfigOption;
 import org.apache.flink.configuration.Configuration;
 import org.apache.flink.configuration.ExecutionOptions;
 import org.apache.flink.table.api.ValidationException;
+import org.apache.flink.table.api.config.TableConfigOptions;
 import org.apache.flink.table.catalog.ResolvedSchema;
 import org.apache.flink.table.connector.sink.DynamicTableSink;
 import org.apache.flink.table.connector.source.DynamicTableSource;
@@ -15,6 +16,7 @@ import strom.client.Connection;
 import strom.client.Replacement;
 import strom.client.TopicTable;
 
+import java.time.ZoneId;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -89,7 +91,18 @@ public final class StromTableFactory implements DynamicTableSourceFactory, Dynam
             throw new ValidationException(
                     name + " needs old rows. Give the topic the setting strom.changes=true.");
         }
-        return new OpenedTable(table, view, schema, checked, context.getClassLoader(), replacement);
+        String zone = context.getConfiguration().get(TableConfigOptions.LOCAL_TIME_ZONE);
+        return new OpenedTable(
+                table,
+                view,
+                schema,
+                checked,
+                context.getClassLoader(),
+                replacement,
+                context.getCatalogTable().getPartitionKeys(),
+                zone.equals(TableConfigOptions.LOCAL_TIME_ZONE.defaultValue())
+                        ? ZoneId.systemDefault()
+                        : ZoneId.of(zone, ZoneId.SHORT_IDS));
     }
 
     @Override
@@ -118,6 +131,6 @@ public final class StromTableFactory implements DynamicTableSourceFactory, Dynam
                     "PARTITIONED BY has an effect only when a Strom catalog creates the topic."
                             + " Declare this table without it.");
         }
-        return new StromTableSink(opened);
+        return opened.table.isKeyed() ? new StromTableSink(opened) : new AppendTableSink(opened);
     }
 }

@@ -20,9 +20,11 @@ import org.apache.flink.table.connector.ProviderContext;
 import org.apache.flink.table.connector.RowLevelModificationScanContext;
 import org.apache.flink.table.connector.sink.DataStreamSinkProvider;
 import org.apache.flink.table.connector.sink.DynamicTableSink;
+import org.apache.flink.table.connector.sink.abilities.SupportsOverwrite;
 import org.apache.flink.table.connector.sink.abilities.SupportsPartitioning;
 import org.apache.flink.table.connector.sink.abilities.SupportsRowLevelDelete;
 import org.apache.flink.table.connector.sink.abilities.SupportsRowLevelUpdate;
+import org.apache.flink.table.connector.sink.abilities.SupportsTruncate;
 import org.apache.flink.table.connector.sink.abilities.SupportsWritingMetadata;
 import org.apache.flink.table.data.RowData;
 import org.apache.flink.table.factories.FactoryUtil;
@@ -33,7 +35,9 @@ import org.apache.flink.types.RowKind;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import strom.client.Deletion;
 import strom.client.OneTransaction;
+import strom.client.Overwrite;
 import strom.client.PartialRows;
 import strom.client.RecordEncoder;
 import strom.client.Replacement;
@@ -52,10 +56,12 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Writes rows to a topic: inserts, and for a keyed topic upserts and deletes. */
-final class StromTableSink
+/** Writes rows to a topic: inserts and overwrites, and for a keyed topic upserts and deletes. */
+class StromTableSink
         implements DynamicTableSink,
+                SupportsOverwrite,
                 SupportsPartitioning,
+                SupportsTruncate,
                 SupportsRowLevelUpdate,
                 SupportsRowLevelDelete,
                 SupportsWritingMetadata {
@@ -75,6 +81,11 @@ final class StromTableSink
 
     /** Whether the query may take back rows that it has inserted. */
     private boolean mayDelete = true;
+
+    private boolean overwrites;
+
+    /** The values that the statement's PARTITION names, by their columns. */
+    private Map<String, String> partition = Map.of();
 
     StromTableSink(OpenedTable opened) {
         this.opened = opened;
@@ -98,7 +109,31 @@ final class StromTableSink
 
     /** The planner puts these values into the rows, and the brokers partition the lake table. */
     @Override
-    public void applyStaticPartition(Map<String, String> values) {}
+    public void applyStaticPartition(Map<String, String> values) {
+        partition = values;
+    }
+
+    @Override
+    public void applyOverwrite(boolean overwrites) {
+        this.overwrites = overwrites;
+    }
+
+    /** A partition that the statement names in full is replaced even if it gets no rows. */
+    private Overwrite overwrite(boolean isBatch) {
+        if (!isBatch) {
+            throw new ValidationException(
+                    "INSERT OVERWRITE needs batch mode: SET 'execution.runtime-mode' = 'batch'.");
+        }
+        List<String> keys = opened.partitionKeys;
+        return keys.isEmpty() || !partition.keySet().containsAll(keys)
+                ? Overwrite.partitions(table, keys, columns.fields)
+                : Overwrite.where(table, new DeleteFilters(opened).ofPartition(partition));
+    }
+
+    @Override
+    public void executeTruncation() {
+        new Deletion(table).truncate();
+    }
 
     @Override
     public RowLevelUpdateInfo applyRowLevelUpdate(
@@ -141,11 +176,14 @@ final class StromTableSink
                 .allMatch(each -> each.isNullable() && !each.is(LogicalTypeFamily.TIMESTAMP));
     }
 
-    /** Sums would count the rows twice that a job writes again after a failure. */
+    /**
+     * Sums would count the rows twice that a job writes again, and an overwrite needs one commit.
+     */
     private boolean writesOnce() {
-        return options.getOptional(StromOptions.GUARANTEE)
-                .map(DeliveryGuarantee.EXACTLY_ONCE::equals)
-                .orElse(table.hasSums());
+        return overwrites
+                || options.getOptional(StromOptions.GUARANTEE)
+                        .map(DeliveryGuarantee.EXACTLY_ONCE::equals)
+                        .orElse(table.hasSums());
     }
 
     /** The prefix of the transactional ids, for a stream that is written exactly once. */
@@ -182,6 +220,7 @@ final class StromTableSink
                 }
             };
         }
+        Overwrite overwrite = overwrites ? overwrite(context.isBounded()) : null;
         RowProducer.check(table, writesOnce(), opened.loader);
         // In batch mode the planner does not ask for the changes.
         mayDelete &= !context.isBounded();
@@ -190,7 +229,7 @@ final class StromTableSink
             @Override
             public DataStreamSink<?> consumeDataStream(
                     ProviderContext ids, DataStream<RowData> input) {
-                return write(input, ids, context.isBounded());
+                return write(input, ids, context.isBounded(), overwrite);
             }
 
             @Override
@@ -273,7 +312,7 @@ final class StromTableSink
     }
 
     private DataStreamSink<Void> write(
-            DataStream<RowData> input, ProviderContext ids, boolean isBatch) {
+            DataStream<RowData> input, ProviderContext ids, boolean isBatch, Overwrite overwrite) {
         Replacement replacement = opened.replacement;
         boolean isStaged = replacement != null;
         boolean commitsAtCheckpoints = writesOnce() && !isBatch;
@@ -282,7 +321,7 @@ final class StromTableSink
         }
         String prefix = commitsAtCheckpoints ? prefix(input) : null;
         int sink = prefix == null ? 0 : sinkNumber(prefix, input);
-        OneTransaction whole = writesOnce() && isBatch ? new OneTransaction() : null;
+        OneTransaction whole = writesOnce() && isBatch ? new OneTransaction(overwrite) : null;
         List<TableField> given = named == null ? columns.fields : table.fields(named);
         RecordEncoder encoder =
                 new RecordEncoder(table, columns.fields)
@@ -357,6 +396,8 @@ final class StromTableSink
         copy.changed = changed;
         copy.named = named;
         copy.mayDelete = mayDelete;
+        copy.overwrites = overwrites;
+        copy.partition = partition;
         return copy;
     }
 

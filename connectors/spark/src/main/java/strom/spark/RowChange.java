@@ -28,7 +28,10 @@ final class RowChange implements SupportsDelta {
     RowChange(TopicTable table, Command command) {
         this.table = table;
         this.command = command;
-        statement(command).check(table);
+        // The optimizer may still give a DELETE to the brokers, and then asks for no scan.
+        if (command != Command.DELETE || table.isKeyed()) {
+            statement(command).check(table);
+        }
     }
 
     @Override
@@ -75,6 +78,7 @@ final class RowChange implements SupportsDelta {
 
     @Override
     public ScanBuilder newScanBuilder(CaseInsensitiveStringMap options) {
+        statement(command).check(table);
         statement(command).awaitEarlierWrites(table);
         return new StromScanBuilder(table, table.fields(), options);
     }

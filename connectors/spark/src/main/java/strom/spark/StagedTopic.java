@@ -1,6 +1,7 @@
 package strom.spark;
 
 import org.apache.spark.sql.connector.catalog.StagedTable;
+import org.apache.spark.sql.connector.metric.CustomTaskMetric;
 
 import strom.client.TopicTable;
 
@@ -14,6 +15,12 @@ final class StagedTopic extends StromTable implements StagedTable {
         super(table);
         this.commit = commit;
         this.abort = abort;
+    }
+
+    /** Two of its interfaces have a default for this. */
+    @Override
+    public CustomTaskMetric[] reportDriverMetrics() {
+        return new CustomTaskMetric[0];
     }
 
     @Override

@@ -1,6 +1,7 @@
 package strom.spark;
 
 import org.apache.spark.sql.connector.catalog.MetadataColumn;
+import org.apache.spark.sql.connector.catalog.SupportsDeleteV2;
 import org.apache.spark.sql.connector.catalog.SupportsMetadataColumns;
 import org.apache.spark.sql.connector.catalog.SupportsRead;
 import org.apache.spark.sql.connector.catalog.SupportsRowLevelOperations;
@@ -8,6 +9,7 @@ import org.apache.spark.sql.connector.catalog.SupportsWrite;
 import org.apache.spark.sql.connector.catalog.TableCapability;
 import org.apache.spark.sql.connector.expressions.Expressions;
 import org.apache.spark.sql.connector.expressions.Transform;
+import org.apache.spark.sql.connector.expressions.filter.Predicate;
 import org.apache.spark.sql.connector.read.ScanBuilder;
 import org.apache.spark.sql.connector.write.LogicalWriteInfo;
 import org.apache.spark.sql.connector.write.RowLevelOperationBuilder;
@@ -19,6 +21,8 @@ import org.apache.spark.sql.types.LongType;
 import org.apache.spark.sql.types.StructType;
 import org.apache.spark.sql.util.CaseInsensitiveStringMap;
 
+import strom.client.Deletion;
+import strom.client.ExactFilter;
 import strom.client.Nulls;
 import strom.client.PartitionTerm;
 import strom.client.RecordEncoder;
@@ -39,6 +43,7 @@ import java.util.stream.Stream;
 class StromTable
         implements SupportsRead,
                 SupportsWrite,
+                SupportsDeleteV2,
                 SupportsMetadataColumns,
                 SupportsRowLevelOperations {
     private static final List<TableField> METADATA =
@@ -226,6 +231,8 @@ class StromTable
                 TableCapability.MICRO_BATCH_READ,
                 TableCapability.BATCH_WRITE,
                 TableCapability.TRUNCATE,
+                TableCapability.OVERWRITE_BY_FILTER,
+                TableCapability.OVERWRITE_DYNAMIC,
                 TableCapability.STREAMING_WRITE);
     }
 
@@ -237,6 +244,24 @@ class StromTable
     @Override
     public RowLevelOperationBuilder newRowLevelOperationBuilder(RowLevelOperationInfo info) {
         return () -> new RowChange(table, info.command());
+    }
+
+    /** Spark leaves a DELETE without a condition to this method, also in a keyed table. */
+    @Override
+    public boolean canDeleteWhere(Predicate[] predicates) {
+        ExactFilter filter = new DeleteFilters(table, fields).translate(predicates);
+        return table.isKeyed() ? filter.isAll() : filter.isKnown();
+    }
+
+    @Override
+    public void deleteWhere(Predicate[] predicates) {
+        new Deletion(table).delete(new DeleteFilters(table, fields).translate(predicates));
+    }
+
+    @Override
+    public boolean truncateTable() {
+        new Deletion(table).truncate();
+        return true;
     }
 
     /** The columns whose stored values a write of only these fields could erase. */
@@ -284,6 +309,6 @@ class StromTable
         if (info.options().containsKey(Nulls.OPTION)) {
             encoder.changing(fields, false, Nulls.of(info.options().get(Nulls.OPTION)));
         }
-        return new StromWrite(encoder, info, fields.indexOf(TableField.CHANGE));
+        return new StromWriteBuilder(encoder, fields, info, this instanceof StagedTopic);
     }
 }

@@ -9,17 +9,14 @@ import org.apache.spark.sql.connector.write.BatchWrite;
 import org.apache.spark.sql.connector.write.LogicalWriteInfo;
 import org.apache.spark.sql.connector.write.PhysicalWriteInfo;
 import org.apache.spark.sql.connector.write.RequiresDistributionAndOrdering;
-import org.apache.spark.sql.connector.write.SupportsTruncate;
-import org.apache.spark.sql.connector.write.Write;
-import org.apache.spark.sql.connector.write.WriteBuilder;
 import org.apache.spark.sql.connector.write.WriterCommitMessage;
 import org.apache.spark.sql.connector.write.streaming.StreamingWrite;
-import org.apache.spark.sql.internal.connector.SupportsStreamingUpdateAsAppend;
 import org.apache.spark.sql.types.StructType;
 import org.apache.spark.sql.util.CaseInsensitiveStringMap;
 
 import strom.client.Nulls;
 import strom.client.OneTransaction;
+import strom.client.Overwrite;
 import strom.client.RecordEncoder;
 import strom.client.RowProducer;
 import strom.client.StromException;
@@ -33,14 +30,9 @@ import java.util.stream.Collectors;
 /**
  * Writes batches and streams. By default that is at least once: a task's rows are in the topic when
  * it ends, and stay if the job fails. Sums would then count rows twice, so by default a table with
- * sums takes only a batch, as {@link OneTransaction}.
+ * sums takes only a batch, as {@link OneTransaction}. An overwrite is always one.
  */
-final class StromWrite
-        implements SupportsStreamingUpdateAsAppend,
-                SupportsTruncate,
-                RequiresDistributionAndOrdering,
-                BatchWrite,
-                StreamingWrite {
+final class StromWrite implements RequiresDistributionAndOrdering, BatchWrite, StreamingWrite {
     /** The transaction that a task has prepared, or null. */
     static final class Done implements WriterCommitMessage {
         private static final long serialVersionUID = 1L;
@@ -63,7 +55,9 @@ final class StromWrite
     /** Whether the table has sums, and the user has not accepted that rows may count twice. */
     private final boolean guardsSums;
 
-    /** Null unless it guards sums without a prefix. */
+    private final boolean overwrites;
+
+    /** Null unless it overwrites, or guards sums without a prefix. */
     private final OneTransaction whole;
 
     /** Both are null unless it commits in two phases. */
@@ -71,18 +65,20 @@ final class StromWrite
 
     private final TwoPhaseCommit commits;
 
-    /** `change` is that of {@link TaskWriter.Factory}. */
-    StromWrite(RecordEncoder encoder, LogicalWriteInfo info, int change) {
+    /** `change` is that of {@link TaskWriter.Factory}, and `overwrite` may be null. */
+    StromWrite(RecordEncoder encoder, LogicalWriteInfo info, int change, Overwrite overwrite) {
         this.encoder = encoder;
         this.change = change;
         type = info.schema();
-        prefix = prefix(info.options());
+        overwrites = overwrite != null;
+        String given = prefix(info.options());
+        prefix = overwrites ? null : given;
         commits =
                 prefix == null ? null : new TwoPhaseCommit(encoder.table(), prefix, info.queryId());
         guardsSums =
                 encoder.table().hasSums()
                         && !AT_LEAST_ONCE.equalsIgnoreCase(info.options().get(GUARANTEE));
-        whole = guardsSums && prefix == null ? new OneTransaction() : null;
+        whole = overwrites || guardsSums && prefix == null ? new OneTransaction(overwrite) : null;
         RowProducer.check(
                 encoder.table(),
                 prefix != null || whole != null,
@@ -110,21 +106,6 @@ final class StromWrite
                             GUARANTEE, PREFIX));
         }
         return options.get(PREFIX);
-    }
-
-    /** REPLACE TABLE overwrites the topic that it has just made. */
-    @Override
-    public WriteBuilder truncate() {
-        if (encoder.table().reload(0).partitions().stream().anyMatch(each -> each.end > 0)) {
-            throw new StromException(
-                    "The topic " + encoder.table() + " has records, and cannot be overwritten.");
-        }
-        return this;
-    }
-
-    @Override
-    public Write build() {
-        return this;
     }
 
     /** Spark takes a number of tasks only together with a distribution. */
@@ -160,6 +141,13 @@ final class StromWrite
 
     @Override
     public StreamingWrite toStreaming() {
+        if (overwrites) {
+            throw new StromException(
+                    "A stream cannot overwrite "
+                            + encoder.table()
+                            + ". Use the output mode append, or update with a table that has a"
+                            + " primary key.");
+        }
         if (guardsSums && RunningStream.repeatsTotals()) {
             throw countingTwice(
                     "this stream has a row for each version of a total. Write the changes in the"

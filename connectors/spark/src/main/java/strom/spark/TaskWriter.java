@@ -95,6 +95,9 @@ final class TaskWriter implements DataWriter<InternalRow> {
         }
         Object[] values = (Object[]) SparkTypes.toStrom(job.type, row);
         producer.send(values, job.change >= 0 && TableField.isDelete(values[job.change]));
+        if (job.whole != null) {
+            job.whole.add(values);
+        }
     }
 
     @Override
@@ -103,7 +106,7 @@ final class TaskWriter implements DataWriter<InternalRow> {
             producer.flush();
         }
         if (job.whole != null && !discards) {
-            producer.commit();
+            job.whole.commit(producer);
         }
         if (transaction != null) {
             transactions.prepare(transaction, null);
