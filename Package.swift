@@ -194,7 +194,7 @@ let table: [Row] = [
     .tests("TLSTests", in: "Security/TLS", imports: "TLS Configuration Syscalls"),
     .tests("ServerTests", in: "Server", imports: "Server GatewayNetwork ClusterBroker ClusterMetadata LogEngine/* Configuration Security Telemetry Syscalls Encoding Bytes"),
     .tests("BalanceServiceTests", in: "Services/BalanceService", imports: "BalanceService Balancing Bytes ClusterController ClusterMetadata Configuration KafkaMessages KafkaProtocol LogEngine SimulationCore Syscalls Telemetry"),
-    .tests("CatalogTests", in: "Services/Catalog", imports: "Bytes Catalog ClusterBroker ObjectStorage Syscalls"),
+    .tests("CatalogTests", in: "Services/Catalog", imports: "Bytes Catalog CloudCredentials ClusterBroker ObjectStorage Syscalls"),
     .tests("DerivingTests", in: "Services/Deriving", imports: "Syscalls Configuration ClusterMetadata ClusterController ClusterBroker Deriving ClusterFixtures Bytes KafkaProtocol KafkaMessages"),
     .tests("DisklessTests", in: "Services/Diskless", imports: "Bytes Telemetry Configuration KafkaProtocol KafkaMessages ObjectStorage LogEngine LogTier ClusterMetadata ClusterController ClusterReplication ClusterBroker Diskless Tiering StorageSimulation BrokerSimulation ClusterFixtures"),
     .tests("KeyIndexTests", in: "Services/KeyIndex", imports: "Bytes Syscalls SchemaFormats KafkaProtocol KafkaMessages ServiceMessages LogEngine ClusterMetadata ClusterReplication ClusterBroker KeyIndex StorageSimulation ClusterFixtures"),

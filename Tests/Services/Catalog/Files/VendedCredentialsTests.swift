@@ -4,6 +4,7 @@ import Syscalls
 import Testing
 
 @testable import Catalog
+@testable import CloudCredentials
 @testable import ObjectStorage
 
 struct VendedCredentialsTests {
