@@ -28,8 +28,13 @@ import Testing
         var buffer = ByteBuffer()
         let header = builder.finish(into: &buffer)
         var frame = buffer.mutableBytes
+        var transaction = TransactionalAppend()
+        let check = try replica.transactionCheck(
+            producerID: header.producerID, epoch: header.producerEpoch, baseSequence: 0, now: world.now)
+        if case .verify(let given) = check { transaction.verificationGuard = given }
         _ = try replica.append(
-            &frame, batchAt: 0..<header.byteCount, header: header, requiredAcks: -1, now: world.now)
+            &frame, batchAt: 0..<header.byteCount, header: header, requiredAcks: -1,
+            now: world.now, transaction: transaction)
         _ = try world.broker.controller.decide(now: world.now) {
             $0.add(ClusterClosure.record(closure))
         }
