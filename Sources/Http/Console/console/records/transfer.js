@@ -152,7 +152,7 @@ async function write(topic, records, { partition, timestamp, atomic, addToSums }
             written += result.written;
             transaction = result.transaction ?? null;
             if (result.written < batch.length) {
-                throw new Error(`${result.records.find((record) => record.error)?.error}`);
+                throw new Error(`${result.records?.find((record) => record.error)?.error}`);
             }
             if (signal.aborted) {
                 throw new Error(`The import was ${transaction ? "aborted" : `stopped after ${count(written)}`}`);

@@ -111,8 +111,8 @@ async function write(preview, { signal, say }) {
             const result = await call("POST", path`topics/${topic}/rows`, { body, query: { filter } });
             transaction = result.transaction ?? transaction;
             if (result.warning && !sent) toast(result.warning);
-            const failed = result.records.findIndex((record) => !record.written);
-            if (failed >= 0) throw new Error(`rows[${failed}]: ${result.records[failed].error}`);
+            const { records = [] } = result, failed = records.findIndex((record) => !record.written);
+            if (failed >= 0) throw new Error(`rows[${failed}]: ${records[failed].error}`);
             sent += page.length;
         }
         if (signal.aborted) throw new Error("The load was cancelled");
