@@ -29,7 +29,7 @@ struct MirrorReuse: ParsableCommand {
             EXAMPLES
               strom mirror reuse --from west:9092 -b east:9092 --dry-run
               strom mirror reuse --from west:9092 -b east:9092 --export lost
-              strom mirror reuse --from west:9092 -b east:9092 --export lost --delete-differing
+              strom mirror reuse --from west:9092 -b east:9092 --delete-differing
             """)
 
     @OptionGroup var mirror: MirrorOptions
