@@ -46,7 +46,7 @@ package final class ClientOptions: ParsableArguments {
         help: ArgumentHelp(
             "A properties file with the settings of a Kafka client, such as security.protocol.",
             valueName: "file"))
-    var propertiesFile: FilePath?
+    package var propertiesFile: FilePath?
 
     @Option(
         name: .customLong("command-property"),

@@ -97,6 +97,10 @@ struct MirrorFinish: ParsableCommand {
             of: copies, mirror, source: source, target: target, isForced: isForced)
         // A dry run reports first.
         if !dryRun.isOn { try readiness.checkPermissions() }
+        for id in readiness.losses.sources where isForced && !dryRun.isOn {
+            // A user without CLUSTER_ACTION may fail over too.
+            try? target.store([StandbyState.failoverKey(id): "true"])
+        }
         let aborted = try MirrorOpener(
             target, timeoutMs: Int64(options.timeout.milliseconds), isForced: isForced
         ).open(copies, with: readiness.settings, onlyChecking: dryRun.isOn) {

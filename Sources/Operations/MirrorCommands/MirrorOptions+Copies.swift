@@ -1,3 +1,4 @@
+import Encoding
 import KafkaClient
 import KafkaMessages
 import KafkaProtocol
@@ -17,6 +18,21 @@ extension MirrorOptions {
             found.append(MirrorOpener.Copy(name: name, partitions: partitions, mark: mark))
         }
         return found
+    }
+
+    /// Throws if a cluster that is to be the primary has closed copies of deleted topics.
+    ///
+    /// Clients could not use their names there, and the mirror in the other direction would bring the topics back.
+    func checkOriginals(in standby: StandbyState, _ cluster: String) throws(Failure) {
+        let names: [String] = standby.copies.keys.filter {
+            includes($0) && standby.entry(of: $0)?.lacksOriginal == true
+                && standby.topics[$0]?.isMergeInput != true
+        }.sorted()
+        guard !names.isEmpty else { return }
+        throw Failure(
+            "\(cluster) still has the copies of deleted topics: \(names.joined(separator: ", "))",
+            advice: "Delete them there with \(commandLine("topic delete", names: names)), "
+                + "or keep them closed with --exclude.")
     }
 
     /// The copies that a finish without names leaves closed, each with a sentence that says why.

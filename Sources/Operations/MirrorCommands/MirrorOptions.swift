@@ -1,6 +1,7 @@
 import Administration
 internal import ArgumentParser
 import Commands
+import Encoding
 import KafkaClient
 import Syscalls
 
@@ -64,8 +65,24 @@ struct MirrorOptions: ParsableArguments {
             from, properties: ClientProperties(file: fromConfig, given: []), timeoutMs: timeoutMs)
     }
 
+    /// The command that copies the same topics from `brokers`; `file` and `target` are words for the shell.
+    func command(from brokers: String, file: String?, target: String) -> String {
+        let options: String =
+            exclude.map { " --exclude=\($0.shellWord)" }.joined() + " --from \(brokers.shellWord)"
+            + (file.map { " --from-config \($0)" } ?? "") + target
+        return topics.isEmpty
+            ? "strom mirror\(options)" : commandLine("mirror run", names: topics, options: options)
+    }
+
+    /// The file of `--from-config` for a suggested command.
+    var fromConfigWord: String? { fromConfig?.shellWord(orVariable: "FROM_CONFIG") }
+
+    /// Amazon MSK checks its health with these topics. Nobody can stop their producers, as a finish demands.
+    private static let canaries: Set<String> = ["__amazon_msk_canary", "__amazon_msk_canary_state"]
+
     /// Whether a topic is to be copied.
     func includes(_ topic: String) -> Bool {
-        (topics.isEmpty || topics.contains(topic)) && !exclude.contains(topic)
+        (topics.isEmpty ? !Self.canaries.contains(topic) : topics.contains(topic))
+            && !exclude.contains(topic)
     }
 }

@@ -54,7 +54,10 @@ struct MirrorReuse: ParsableCommand {
         let (new, old): (SwitchedCluster, SwitchedCluster) = try SwitchedCluster.pair(
             (try access.connected(), "the new primary"), (try options.client(), "the old primary"))
         let closure: ClusterClosure? = try old.closure()
-        guard closure?.phase != .standby else { return try report("unchanged", [], []) }
+        guard closure?.phase != .standby else {
+            try old.checkHasOnlyCopies(mirror)
+            return try report("unchanged", [], [])
+        }
         let originals: StandbyState = try StandbyState(new.client)
         let forks: [String: SwitchedCluster.Fork] = try new.forks(of: try old.topics())
         if closure?.phase != .replaced { try checkFailover(from: old, to: originals, forks) }
@@ -109,6 +112,7 @@ struct MirrorReuse: ParsableCommand {
                 advice: "--from names the new primary, and --bootstrap the old one. "
                     + "A failover before `strom cluster upgrade` is not remembered.")
         }
+        try mirror.checkOriginals(in: new, "the cluster of --from")
         if let name = try old.topics().keys.filter({ mirror.includes($0) && new.copies[$0] != nil })
             .min()
         {
@@ -164,10 +168,10 @@ struct MirrorReuse: ParsableCommand {
                     + (deleteDiffering ? "; \(dryRun.words("deleted"))" : ""))
         }
         if state == "reused" || state == "unchanged" {
-            let brokers: String = options.brokers(try options.properties())
             lines.append(
-                "the old primary is the standby; run the mirror: strom mirror --from \(mirror.from) --bootstrap \(brokers)"
-            )
+                "the old primary is the standby; run the mirror: "
+                    + mirror.command(
+                        from: mirror.from, file: mirror.fromConfigWord, target: options.repeated))
         }
         try Output.print(lines)
     }

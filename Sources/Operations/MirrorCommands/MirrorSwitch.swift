@@ -77,6 +77,7 @@ struct MirrorSwitch: ParsableCommand {
             return try reportCancelling()
         }
         guard steps.stage != .done else {
+            try steps.checkIsWhole()
             return try report("unchanged", ["the switch has been made already"] + nextSteps())
         }
         guard !dryRun.isOn else {
@@ -114,6 +115,12 @@ struct MirrorSwitch: ParsableCommand {
                 advice: "If the new primary is lost, fail over with strom mirror finish --force.")
         }
         try primary.take(.reopen, closure.id, onlyValidating: dryRun.isOn)
+        guard try !StandbyState(primary.client).copies.keys.contains(where: mirror.includes) else {
+            throw Failure(
+                "the standby had taken over, so the topics of the cluster of --from are copies, and take no writes",
+                advice: "If the new primary is lost, fail over: "
+                    + "run strom mirror finish --force with the two clusters exchanged.")
+        }
         try reportCancelling()
     }
 
@@ -129,9 +136,18 @@ struct MirrorSwitch: ParsableCommand {
 
     private func nextSteps() throws -> [String] {
         let brokers: String = options.brokers(try options.properties())
+        let client: KafkaClient = try options.client()
+        // --from takes no profile and no single properties.
+        let file: String? =
+            options.propertiesFile?.shellWord(orVariable: "COMMAND_CONFIG")
+            ?? (client.logsIn || client.usesTLS ? "FILE" : nil)
+        let target: String =
+            " --bootstrap \(mirror.from.shellWord)"
+            + (mirror.fromConfigWord.map { " --command-config \($0)" } ?? "")
         return [
             "set bootstrap.servers=\(brokers) in all clients, and start them again",
-            "run the mirror in the other direction: strom mirror --from \(brokers) --bootstrap \(mirror.from)",
+            "run the mirror in the other direction: "
+                + mirror.command(from: brokers, file: file, target: target),
         ]
     }
 

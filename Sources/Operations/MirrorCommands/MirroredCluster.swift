@@ -84,6 +84,7 @@ final class MirroredCluster {
         let time: Timestamp = .now()
         findings.source = .init(id: try source.clusterID(), address: options.from)
         let standby: StandbyState = try StandbyState(target)
+        try standby.checkNoFailover(from: source, id: findings.source.id, options)
         storesEntries = standby.storesEntries
         if !storesEntries {
             let reason: String = standby.refusal?.message ?? "that needs `strom cluster upgrade`"

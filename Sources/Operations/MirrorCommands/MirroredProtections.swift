@@ -108,7 +108,7 @@ struct MirroredProtections {
             var known: CopyOrigins = CopyOrigins(kind, of: id, in: entries)
             try target.store(known.replace(by: texts.map { ($0, .init(isCopied: true)) }))
         }
-        try target.store([Self.failureKey(id): nil])
+        try target.store([Self.failureKey(id): nil, StandbyState.failoverKey(id): nil])
     }
 
     private func store(_ changes: MirrorCheckpoints.Changes, _ standby: StandbyState)

@@ -5,6 +5,7 @@ import KafkaClient
 import KafkaMessages
 import KafkaProtocol
 import Mirroring
+import Syscalls
 
 /// The topics of the new cluster at one moment, and the entries that mirrors have stored there.
 struct StandbyState {
@@ -53,6 +54,24 @@ struct StandbyState {
     func copy(_ topic: String, of source: MirrorCheckpoints.Source) -> MirrorCheckpoints.Copy? {
         let known: MirrorCheckpoints.Source = entry(of: topic)?.source ?? source
         return known.id == source.id || known.address == source.address ? copies[topic] : nil
+    }
+
+    /// The key of the entry that a forced finish stores about the cluster `id`.
+    static func failoverKey(_ id: String) -> String { "failover/\(id)" }
+
+    /// Throws if a failover has opened the topics of a mirror, which has no other copies to feed.
+    ///
+    /// That mirror would bring back the topics, ACLs and quotas that have been removed since.
+    func checkNoFailover(from source: KafkaClient, id: String, _ options: MirrorOptions) throws {
+        guard entries[Self.failoverKey(id)] != nil else { return }
+        let shared: [String] = try source.topicsByName().keys.filter {
+            options.includes($0) && topics[$0] != nil && entry(of: $0)?.lacksOriginal != true
+        }
+        guard let name = shared.min(), shared.allSatisfy({ copies[$0] == nil }) else { return }
+        throw Failure(
+            "the cluster of --bootstrap has opened topic \(name) in a failover, so this mirror has ended",
+            advice: "strom mirror reuse makes the old primary the standby. "
+                + "To copy other topics, name them. After a drill, delete the opened topics.")
     }
 
     /// What is stored about a closed copy; nil if no run has dealt with it.

@@ -118,6 +118,19 @@ struct SwitchedCluster {
         try take(.standBy, id)
     }
 
+    /// Throws if a topic was left out when this cluster became the standby, and is asked for now.
+    func checkHasOnlyCopies(_ mirror: MirrorOptions) throws {
+        let state: StandbyState = try StandbyState(client)
+        let own: [String] = state.topics.keys.filter {
+            mirror.includes($0) && state.copies[$0] == nil
+        }
+        guard let topic = own.min() else { return }
+        throw Failure(
+            "\(name) has become the standby without topic \(topic), which still takes writes there",
+            advice:
+                "Leave it out with --exclude \(topic), or save its records and delete it there.")
+    }
+
     /// Asks all brokers once what a closure waits for; one that does not answer counts by the partitions that it leads.
     func obstacles(to id: Uuid, in phase: ClusterClosure.Phase?) throws(ClientError) -> Obstacles {
         let request: ControlSwitchRequest = .init(action: SwitchAction.inspect.rawValue)

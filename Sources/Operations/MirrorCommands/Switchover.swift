@@ -4,6 +4,7 @@ import Commands
 import KafkaClient
 import KafkaMessages
 import KafkaProtocol
+import Mirroring
 import ServiceMessages
 import Syscalls
 import UserInput
@@ -90,16 +91,29 @@ final class Switchover {
                 "topic \(copy) is itself a copy in the cluster of --from",
                 advice: "--from names the primary, and --bootstrap the standby.")
         }
-        guard try StandbyState(standby.client).copies.keys.contains(where: mirror.includes) else {
+        let state: StandbyState = try StandbyState(standby.client)
+        guard state.copies.keys.contains(where: mirror.includes) else {
             throw Failure(
                 "the standby has no copied topic",
                 advice: "Run strom mirror with the same options first.")
         }
+        let source: String = try primary.client.clusterID()
+        let others: [MirrorCheckpoints.Topic] = state.copies.keys.sorted().compactMap(state.entry)
+            .filter { $0.isCopied && $0.source.id == source && !mirror.includes($0.name) }
+        if let name = others.first?.name {
+            throw Failure(
+                "topic \(name) is left out although it is copied, and no mirror would copy it after the switch",
+                advice: "Switch all copied topics at once, or delete its copy in the standby.")
+        }
         if stage == .notBegun { try primary.take(.drain, id, onlyValidating: true) }
     }
 
+    /// Throws if the switch that has ended has left out a topic that this one is to move.
+    func checkIsWhole() throws { try primary.checkHasOnlyCopies(mirror) }
+
     /// Throws for what closing the primary would not mend, and returns the copies.
     private func checkCopies() throws -> [String] {
+        try mirror.checkOriginals(in: try StandbyState(standby.client), standby.name)
         let copies: [MirrorOpener.Copy] = try mirror.copies(in: standby.client)
         let readiness: MirrorReadiness = try MirrorReadiness(
             of: copies, mirror, source: primary.client, target: standby.client, isForced: false,
@@ -112,6 +126,13 @@ final class Switchover {
         for transaction in open.transactions where transaction.isPrepared {
             Notice.print(
                 "the transaction of \(transaction.id) is prepared, and must end for the switch")
+        }
+        if let old = try? primary.client.users(), let new = try? standby.client.users(),
+            case let names = Set(old.map(\.name)).subtracting(new.map(\.name)), !names.isEmpty
+        {
+            Notice.print(
+                "warning: the standby lacks these users, so add them with `strom user add`: "
+                    + names.sorted().joined(separator: ", "))
         }
         return copies.map(\.name)
     }

@@ -2,6 +2,7 @@
 
 import json
 import pathlib
+import shlex
 import signal
 from contextlib import closing
 
@@ -91,6 +92,21 @@ def test_what_cannot_be_proved_counts_as_a_difference(source, target, tmp_path):
     assert "knows of no failover" in strom(target, "mirror", "reuse", "--from", source.bootstrap, code=1)
     killed_after("replace", target, source, verb="reuse")
     assert exported(reuse(source, target, tmp_path, "--delete-differing")) == {"recreated": ["other"], "trimmed": []}
+
+
+def test_a_topic_that_is_left_out_stays_so(source, target, tmp_path):
+    for topic in "same", "longer", "deleted":
+        strom(source, "produce", topic, text="1\n")
+    copy(source, target)
+    strom(source, "topic", "delete", "deleted")
+    copy(source, target)
+    strom(source, "produce", "longer", text="lost\n")
+    fail_over(source, target)
+    words = source, "mirror", "reuse", "--from", target.bootstrap, "--export", str(tmp_path)
+    assert "strom topic delete deleted" in strom(*words, code=1)
+    strom(target, "topic", "delete", "deleted")
+    strom(*shlex.split(strom(*words, "--exclude", "longer").partition("mirror: strom")[2]), "--until-caught-up")
+    assert "without topic longer" in strom(*words, "--delete-differing", code=1)
 
 
 def test_only_the_cluster_that_has_taken_over_last_is_the_primary(source, target, tmp_path):

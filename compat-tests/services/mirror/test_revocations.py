@@ -103,6 +103,25 @@ def test_a_failover_that_reaches_the_primary_sees_a_later_revocation(primary, st
     strom(*words)
 
 
+def test_a_mirror_that_was_not_stopped_brings_nothing_back_after_a_failover(primary, standby):
+    strom(primary, "acl", "add", *READING)
+    strom(primary, "produce", "secrets", text="x\n")
+    copy(primary, standby)
+    with mirroring(primary.bootstrap, standby.bootstrap) as forgotten:
+        forgotten.stdout.readline()
+        fail_over(primary, standby)
+        strom(standby, "acl", "delete", *READING)
+        strom(standby, "topic", "delete", "secrets")
+        primary.start()
+        said = catch_up(primary, standby, code=1)
+        assert "contractor" not in strom(standby, "acl", "list") and strom(standby, "topic", "list") == "t\n"
+        assert "mirror has ended" in said and forgotten.wait(60) == 1
+    # So a drill ends.
+    strom(standby, "topic", "delete", "t")
+    for _ in range(2):
+        copy(primary, standby)
+
+
 def test_the_copy_of_a_deleted_topic_stays_closed_unless_it_is_named(source, target):
     for topic in "t", "dropped", "kept", "wanted":
         strom(source, "produce", topic, text="x\n")

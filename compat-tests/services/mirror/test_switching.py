@@ -1,6 +1,7 @@
 """`strom mirror switch`: what it refuses, how it is cancelled, and what a closed cluster does."""
 
 import json
+import shlex
 import signal
 from contextlib import closing
 
@@ -74,6 +75,8 @@ def test_clients_that_are_left_behind_get_final_errors(api, standby):
         assert old.wait(30) == 1 and "other direction" in old.stderr.read()
     assert refusal_of_record(primary) == refusal_of_commit(primary) == KafkaError.POLICY_VIOLATION
     assert "has taken over" in strom(primary, "topic", "create", "new", code=1)
+    # Flink and Spark commit in this way.
+    api.post("/groups/job/offsets", {"offsets": [{"topic": "t", "partition": 0, "offset": 1}]}, status=409)
     assert switch(primary, standby)["state"] == "unchanged"
     assert "cannot be cancelled" in switch(primary, standby, "--cancel", code=1)
     switch(standby, primary)
@@ -135,6 +138,33 @@ def test_what_would_lose_something_is_refused(api, standby):
         assert "own" in switch(primary, standby, *more, code=1)
     assert switch(primary, standby, "--exclude", "own")["topics"] == ["t"]
     strom(primary, "produce", "own", text="still here\n")
+    assert "without topic own" in switch(primary, standby, code=1)
+
+
+def test_no_copy_stays_closed_in_the_new_primary(api, standby):
+    primary = api.broker
+    for topic in "other", "deleted":
+        strom(primary, "produce", topic, text="old\n")
+    copy(primary, standby)
+    assert "topic deleted is left out" in switch(primary, standby, "t", "other", code=1)
+    strom(primary, "topic", "delete", "deleted")
+    assert "strom topic delete deleted" in switch(primary, standby, code=1)
+    strom(standby, "topic", "delete", "deleted")
+    assert switch(primary, standby)["topics"] == ["other", "t"]
+
+
+def test_a_switch_names_the_users_that_the_standby_lacks(api, standby):
+    for broker, user in (api.broker, "alice"), (api.broker, "bob"), (standby, "bob"):
+        strom(broker, "user", "add", user, "--password-file", "-", text="a long password\n")
+    assert ": alice\n" in run(standby, "mirror", "switch", "--from", api.broker.bootstrap, "--dry-run", code=0).stderr
+
+
+def test_a_forced_cancelling_does_not_claim_that_copies_take_writes(api, standby):
+    killed_after("follow", api.broker, standby)
+    standby.end(signal.SIGKILL)
+    assert "finish --force" in switch(api.broker, standby, "--cancel", "--force", code=1)
+    strom(api.broker, "mirror", "finish", "--force", "--from", standby.bootstrap)
+    assert refusal_of_record(api.broker) is None
 
 
 def test_tables_schemas_and_queues_go_there_and_back(api):
@@ -194,8 +224,10 @@ def test_the_old_primary_loses_what_the_new_one_revokes():
     with protected_source() as source, Broker(PROTECTED) as target:
         assert mirror(source, target, "--until-caught-up", user="admin").returncode == 0
         assert "CLUSTER_ACTION" in mirror(source, target, "switch", user="mover").stderr
-        assert (done := mirror(source, target, "switch", user="admin")).returncode == 0, done
+        admin(source, "topic", "create", "own")
+        assert (done := mirror(source, target, "switch", "--exclude", "own", user="admin")).returncode == 0, done
+        admin(target, "topic", "create", "own")
         admin(target, "acl", "delete", "--allow", "alice", "--operation", "read", "--topic", "orders")
         assert mirror(source, target, "--until-caught-up", user="admin").returncode == 1
-        assert mirror(target, source, "--until-caught-up", "--strict", user="admin").returncode == 0
+        strom(*shlex.split(done.stdout.partition("direction: strom")[2]), "--until-caught-up", "--strict")
         assert "alice" not in admin(source, "acl", "list") + admin(target, "acl", "list")

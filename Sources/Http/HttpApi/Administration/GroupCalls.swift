@@ -1,4 +1,6 @@
 import Administration
+import ClusterBroker
+import ClusterMetadata
 import Encoding
 import KafkaClient
 import KafkaProtocol
@@ -103,6 +105,13 @@ enum GroupCalls {
                 topic: item["topic"].name(), partition: item["partition"].id(),
                 offset: Offset(rawValue: item["offset"].integer(from: 0)),
                 metadata: item["metadata"].given?.text() ?? "")
+        }
+        // A broker takes the commits of Strom's own clients for those of a mirror.
+        let image: MetadataImage = call.broker.image
+        for topic in offsets.compactMap({ image.topics[$0.topic] }) {
+            if let closure = image.closure(ofGroupsIn: topic.id) {
+                throw ApiError(closure.phase == .closed ? 503 : 409, closure.sentence)
+            }
         }
         try call.client.commit(offsets, for: name)
         return .object([("group", .string(name))])
