@@ -23,6 +23,9 @@ package enum ConsumerGroupHeartbeat: Api {
                 return .reply(context.reply(refusal(.invalidRequest, problem)))
             }
             let partition = try context.groups(of: request.groupId)
+            if request.memberEpoch >= 0 {
+                try context.checkClosure(ofGroup: request.groupId, in: partition)
+            }
             let outcome = try partition.heartbeat(
                 heartbeat(request, context), of: request.groupId,
                 settings: context.broker.groupDriver.consumerGroupSettings(

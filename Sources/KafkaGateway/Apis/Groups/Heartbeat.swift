@@ -15,12 +15,17 @@ package enum Heartbeat: Api {
         context.connection.facts.note(group: request.groupId)
         var response = HeartbeatResponse()
         do throws(GroupError) {
-            try context.namedGroup(request.groupId).heartbeat(
+            let partition: OffsetsPartition = try context.namedGroup(request.groupId)
+            try context.checkClosure(ofGroup: request.groupId, in: partition)
+            try partition.heartbeat(
                 memberID: request.memberId, instanceID: request.groupInstanceId,
                 generation: request.generationId, of: request.groupId, now: context.loop.now)
             if let reply = context.replyIfSwitchIsMissed(by: request) { return .reply(reply) }
         } catch .loading {
             // As in Kafka, the member goes on: some clients take the error for fatal.
+        } catch .explained(.policyViolation, _) {
+            // Every client gives up its partitions at this error, and learns the reason when it joins again.
+            response.errorCode = ErrorCode.unknownMemberId.rawValue
         } catch {
             response.errorCode = error.code.rawValue
         }

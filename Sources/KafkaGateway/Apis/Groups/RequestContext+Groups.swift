@@ -1,11 +1,13 @@
 import Authorization
 import Bytes
 import ClusterBroker
+import ClusterCoordination
 import ClusterGroups
 import ClusterMetadata
 import Configuration
 import Security
 import KafkaProtocol
+import LogEngine
 import Syscalls
 
 extension RequestContext {
@@ -16,6 +18,18 @@ extension RequestContext {
         else { return }
         throw closure.phase == .closed
             ? .notAvailable : .explained(.policyViolation, closure.sentence)
+    }
+
+    /// Refuses the members of a group that has offsets in topics which another cluster has taken over.
+    ///
+    /// Clients only log a failed automatic commit, so they would process the records that their successors get too.
+    func checkClosure(ofGroup id: String, in partition: OffsetsPartition) throws(GroupError) {
+        guard image.closure?.holdsTransactions == false else { return }
+        let topics: [String] = try partition.committed(
+            by: id, memberID: nil, memberEpoch: -1, of: nil
+        )
+        .value.map(\.partition.topic)
+        try checkClosure(ofGroupsIn: topics.lazy.compactMap { image.topics[$0]?.id })
     }
 
     /// Returns the partition of `__consumer_offsets` that holds a group; throws unless this broker coordinates it.

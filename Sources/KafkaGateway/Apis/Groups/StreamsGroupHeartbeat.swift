@@ -23,6 +23,9 @@ package enum StreamsGroupHeartbeat: Api {
             try context.requireStreamsProtocol()
             try request.check()
             let partition = try context.groups(of: request.groupId)
+            if request.memberEpoch >= 0 {
+                try context.checkClosure(ofGroup: request.groupId, in: partition)
+            }
             let own = context.image.overrides(
                 ofGroup: request.groupId, within: context.loop.configuration)
             var settings: StreamsConfiguration = context.loop.configuration.groups.streams
