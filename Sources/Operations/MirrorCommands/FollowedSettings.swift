@@ -55,12 +55,13 @@ struct FollowedSettings {
             validation: try ConfigBatch(
                 MirroredValidation.keys, of: own.compactMap(\.name), in: source, .old),
             due: Set(names), standby: standby)
-        tableGaps.merge(
-            try MirroredTable.gaps(
-                of: due, originals: settings.originals, copies: settings.copies, in: source,
-                copiesSchemas: options.includes(SchemasTopic.name)
-                    || (try? standby.mark(of: SchemasTopic.name)) != nil)
-        ) { $1 }
+        let gaps: MirroredTable.Gaps = try MirroredTable.gaps(
+            of: due, originals: settings.originals, copies: settings.copies, in: source, standby,
+            copiesSchemas: options.includes(SchemasTopic.name)
+                || (try? standby.mark(of: SchemasTopic.name)) != nil)
+        tableGaps.merge(gaps.sentences) { $1 }
+        // The next comparison tries again, and the checkpoint reports a lasting refusal.
+        if standby.storesEntries { try? target.store(gaps.entries) }
         return settings
     }
 

@@ -1,5 +1,6 @@
 import Administration
 import Bytes
+import ClusterMetadata
 import Configuration
 import KafkaClient
 import KafkaMessages
@@ -9,7 +10,8 @@ import Mirroring
 /// Decides which topics of an old primary can become copies of the new primary's as they are.
 ///
 /// A topic matches if no partition exceeds its fork, and the last batch of each is the one that the new primary has
-/// there. What cannot be proved, as after compaction or retention, counts as a difference.
+/// there. It must also have deleted nothing that the new primary has, because no mirror brings that back. What cannot be
+/// proved, as after compaction or retention, counts as a difference.
 struct ForkComparison {
     /// The result for one topic of the old primary.
     struct Verdict {
@@ -42,6 +44,8 @@ struct ForkComparison {
             }
         }
         let (ours, theirs) = (try old.batches(before: shared), try new.batches(before: shared))
+        let copied: [MetadataResponse.Topics] = topics.filter { forks[$0.name ?? ""] != nil }
+        let emptied: Set<PartitionName> = try deletions(in: copied)
         let found: [Verdict] = topics.map { topic in
             guard let fork = forks[topic.name ?? ""], let original = originals[fork.name] else {
                 let exists: Bool = originals[topic.name ?? ""] != nil
@@ -62,6 +66,8 @@ struct ForkComparison {
                 verdict.forks[name.index] = (fork.stableEnd(of: name.index), end)
                 if let own = ends[name], own > end {
                     reasons.append("\(name) ends at \(own), behind its fork at \(end)")
+                } else if emptied.contains(name) {
+                    reasons.append("\(name) has deleted records or rows that the new primary has")
                 } else if shared[name] != nil, !Self.areEqual(ours[name], theirs[name]) {
                     reasons.append(
                         "the last batch of \(name) was compacted or deleted in one cluster")
@@ -76,6 +82,32 @@ struct ForkComparison {
             return verdict
         }
         return Self.withMergedTablesTogether(found).sorted { $0.name < $1.name }
+    }
+
+    /// Returns the partitions in which only the old primary has deleted records, or rows of a table.
+    private func deletions(in topics: [MetadataResponse.Topics]) throws(ClientError)
+        -> Set<PartitionName>
+    {
+        let partitions: [PartitionName] = topics.flatMap(\.partitionNames)
+        var found: Set<PartitionName> = Set(
+            try MirrorComparison(source: new, target: old).lackingFirstRecords(
+                in: partitions, trustsSizes: false))
+        let starts: [PartitionName: FoundOffset] = try new.offsets(.beginning, of: partitions)
+        for name in try old.deletionRevisions(of: topics.compactMap(\.name)).keys {
+            let theirs: OffsetRuns = try new.deletedRows(of: name).runs
+            for layer in try old.deletedRows(of: name).runs.layers {
+                let partition: PartitionName = PartitionName(name, layer.partition)
+                let own: RangeSet<Int64> = layer.offsets.subtracting(
+                    theirs.offsets(of: layer.partition))
+                // The new primary may have forgotten the runs below its start.
+                if let last = own.ranges.last,
+                    last.upperBound > starts[partition]?.offset.rawValue ?? 0
+                {
+                    found.insert(partition)
+                }
+            }
+        }
+        return found
     }
 
     /// A batch without records proves nothing, because the mirror makes such batches up.

@@ -63,7 +63,7 @@ struct MirrorComparison {
     }
 
     /// Names the settings in which these copies would behave differently from their originals.
-    func settings(of topics: [String], level: Int16) -> [String] {
+    func settings(of topics: [String], _ standby: StandbyState) -> [String] {
         MirrorSide.gaps(or: "the settings of topics are not compared") { () throws(ClientError) in
             let listed: [String: MetadataResponse.Topics] = try source.topicsByName()
             let own: [MetadataResponse.Topics] = topics.compactMap { listed[$0] }.filter {
@@ -73,11 +73,15 @@ struct MirrorComparison {
             let originals: ConfigBatch = try ConfigBatch(nil, of: names, in: source, .old)
             let copies: ConfigBatch = try ConfigBatch(nil, of: names, in: target, .new)
             let ofTables: [String: [String]] = try MirroredTable.gaps(
-                of: own, originals: originals, copies: copies, in: source, copiesSchemas: true)
+                of: own, originals: originals, copies: copies, in: source, standby,
+                copiesSchemas: true
+            ).sentences
             var gaps: [String] = own.compactMap(MirroredTopics.warning(aboutMovedKeysOf:))
             for topic in names {
                 gaps += ofTables[topic] ?? []
-                let changes = try MirroredSettings(originals.of(topic), of: topic, level: level) {
+                let changes = try MirroredSettings(
+                    originals.of(topic), of: topic, level: standby.level
+                ) {
                     _ in
                 }
                 .changes(from: copies.of(topic)).filter { $0.value != nil }

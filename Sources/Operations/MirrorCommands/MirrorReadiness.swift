@@ -52,6 +52,13 @@ struct MirrorReadiness {
         }
         let standing: MirrorComparison? = isMoving ? nil : comparison
         records = isForced ? [] : try standing?.records(of: copies) ?? []
+        records += MirrorSide.gaps(or: "the first records are not compared") {
+            [comparison] () throws(ClientError) in
+            try comparison?.lackingFirstRecords(in: closed.flatMap(\.partitions), trustsSizes: true)
+                .map {
+                    "the copy of \($0) has deleted records that its original still has; delete the copy to have it copied anew"
+                } ?? []
+        }
         if let source, !isMoving {
             records += MirroredDeletions.follow(names, from: source, to: target, onlyCompares: true)
         }
@@ -77,7 +84,7 @@ struct MirrorReadiness {
             revoked.append("revoked permissions are not looked for: \(refusal.message)")
         }
         protections += validation.gaps
-        protections += comparison?.settings(of: names, level: standby.level) ?? []
+        protections += comparison?.settings(of: names, standby) ?? []
         queues = standing?.queues(of: names) ?? MirrorGaps()
         if source == nil {
             offsets.losses = losses.gaps(.offsets)

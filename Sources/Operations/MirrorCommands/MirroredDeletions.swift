@@ -51,9 +51,7 @@ struct MirroredDeletions {
         unread = [:]
         do {
             let revisions: [[String: Int64]] = try [source, target].map {
-                try $0.configs([DeletedRows.revisionName], ofTopics: topics).compactMapValues {
-                    $0.first { $0.name == DeletedRows.revisionName }?.value.flatMap { Int64($0) }
-                }
+                try $0.deletionRevisions(of: topics)
             }
             for name in Set(revisions.flatMap(\.keys)).sorted()
             where agreed[name] != revisions.map({ $0[name] ?? 0 }) {
@@ -162,6 +160,13 @@ extension TopicLeaders {
 }
 
 extension KafkaClient {
+    /// Returns the revision of the deleted rows for each of the topics that has had some.
+    func deletionRevisions(of topics: [String]) throws(ClientError) -> [String: Int64] {
+        try configs([DeletedRows.revisionName], ofTopics: topics).compactMapValues {
+            $0.first { $0.name == DeletedRows.revisionName }?.value.flatMap { Int64($0) }
+        }
+    }
+
     /// Asks any broker for the deleted rows of a topic.
     func deletedRows(of topic: String) throws(ClientError) -> DeletedRows {
         let response: DescribeTableResponse = try ask(

@@ -62,6 +62,8 @@ def test_a_serverless_cluster_is_copied_and_finished_strictly(source, enter, tmp
     move.mirror("--until-caught-up", "--strict")
     is_equal(source.bootstrap, move.target.bootstrap, ["orders", "payments", "emptied", "unused"])
     assert offsets(move.target) == ["orders,1,321", "payments,0,7"]
+    # MSK never stops writing to this topic of its own.
+    commands.strom(source, "produce", "__amazon_msk_canary", text="alive\n")
     report = json.loads(move.mirror("finish", "--strict", "--json"))
     assert not any(value for name, value in report.items() if name.startswith("missing")), report
     commands.strom(move.target, "produce", "orders", text="new\n")

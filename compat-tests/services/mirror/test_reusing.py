@@ -94,6 +94,21 @@ def test_what_cannot_be_proved_counts_as_a_difference(source, target, tmp_path):
     assert exported(reuse(source, target, tmp_path, "--delete-differing")) == {"recreated": ["other"], "trimmed": []}
 
 
+def test_what_the_failover_has_saved_from_a_deletion_is_copied_back(api, target, tmp_path):
+    source = api.broker
+    strom(source, "produce", "t", text="1\n2\n")
+    for table in "sales", "agreed":
+        strom(source, "table", "load", table, "-", text="n\n1\n2\n")
+    strom(source, "table", "delete", "agreed", "--where", "n = 1")
+    copy(source, target)
+    strom(source, "topic", "delete-records", "t", "--before", "end")
+    strom(source, "table", "delete", "sales", "--where", "n = 1")
+    fail_over(source, target)
+    assert exported(reuse(source, target, tmp_path, "--delete-differing")) == {"sales": [], "t": []}
+    switch(target, source)
+    assert strom(source, "consume", "t") == "1\n2\n"
+
+
 def test_a_topic_that_is_left_out_stays_so(source, target, tmp_path):
     for topic in "same", "longer", "deleted":
         strom(source, "produce", topic, text="1\n")

@@ -12,7 +12,7 @@ from lib.commands import run, strom
 from lib.keyed import send
 from lib.members import share_member
 from lib.mirror.rights import PROTECTED, admin, mirror, protected_source
-from lib.mirror.steps import copy, edges, mirroring, write
+from lib.mirror.steps import catch_up, copy, edges, mirroring, write
 from lib.mirror.switching import interrupted, killed_after, switch
 from lib.prepared import begin
 from lib.records import create, register, served
@@ -81,6 +81,37 @@ def test_clients_that_are_left_behind_get_final_errors(api, standby):
     assert "cannot be cancelled" in switch(primary, standby, "--cancel", code=1)
     switch(standby, primary)
     assert refusal_of_record(primary) is refusal_of_commit(primary) is None
+
+
+@pytest.mark.parametrize("protocol", ["classic", "consumer"])
+def test_a_consumer_that_is_left_behind_loses_its_partitions(api, standby, protocol):
+    assert refusal_of_commit(api.broker) is None
+    codes = []
+    settings = {"bootstrap.servers": api.broker.bootstrap, "group.id": "left", "group.protocol": protocol, "log_level": 0}
+
+    def poll():
+        if (record := consumer.poll(0.1)) and record.error():
+            codes.append(record.error().code())
+
+    with closing(Consumer(settings)) as consumer:
+        consumer.subscribe(["t"])
+        until(lambda: poll() or consumer.assignment(), "the assignment")
+        switch(api.broker, standby)
+        until(lambda: poll() or codes, "an error", 30)
+        assert codes[0] in (KafkaError.POLICY_VIOLATION, KafkaError._FATAL)
+        write(standby.bootstrap, 1)
+        catch_up(standby.bootstrap, api.broker.bootstrap)
+        assert not (record := consumer.poll(1)) or record.error()
+
+
+def test_a_copy_that_lacks_the_first_records_refuses_the_switch(api, standby):
+    strom(standby, "config", "set", "--topic", "t", "retention.ms=1")
+    standby.settings.append("log.retention.check.interval.ms=100")
+    standby.restart()
+    until(lambda: edges(standby.bootstrap) == (1, 1), "the retention", 60)
+    assert "has deleted records" in switch(api.broker, standby, "--accept-gaps", code=1)
+    strom(api.broker, "config", "set", "--topic", "t", "retention.ms=1")
+    switch(api.broker, standby)
 
 
 def test_an_open_transaction_is_named_and_goes_on(api, standby):

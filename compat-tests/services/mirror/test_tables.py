@@ -46,6 +46,21 @@ def test_a_table_gets_no_copy_that_would_lack_its_columns_or_its_oldest_rows():
         assert rows(target, "whole", "id") == ([(1,), (2,)], "")
 
 
+def test_a_lake_table_that_the_copy_gets_too_late_closes_no_gap():
+    with served() as source, served() as target:
+        for name in "early", "late":
+            strom(source.broker, "table", "load", name, "-", "--config", "strom.lake=iceberg", text="id\n1\n2\n")
+        copy(source.broker, target.broker)
+        strom(target.broker, "config", "set", "--topic", "early", "strom.lake=iceberg")
+        for name in "early", "late":
+            strom(source.broker, "topic", "delete-records", name, "--before", "end")
+        copy(source.broker, target.broker, code=1)
+        catch_up(source.broker.bootstrap, target.broker.bootstrap, "--accept-gaps")
+        strom(target.broker, "config", "set", "--topic", "late", "strom.lake=iceberg")
+        said = finish(source.broker, target.broker, code=1)
+        assert "topic late has lost its oldest records" in said and "early" not in said
+
+
 def test_deleted_rows_do_not_come_back_after_a_failover():
     def load(api, text, *options):
         strom(api.broker, "table", "load", "t", "-", *options, text=f"day,n\n{text}\n")
