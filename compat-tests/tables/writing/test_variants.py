@@ -4,6 +4,7 @@ import json
 import re
 import struct
 import uuid
+from datetime import date
 from decimal import Decimal
 
 import pytest
@@ -81,6 +82,19 @@ def test_python_writes_back_either_form_and_queries_members(api):
     assert tuples(package.sql(url(api), query)) == [(0, "bo"), (1, "ann"), (2, None)]
     with pytest.raises(package.ApiError, match="variants"):
         read(api, "frames", variants="text")
+
+
+def test_python_writes_each_value_as_it_is(api):
+    declare(api, topic := "objects", {"name": "l", "type": "list", "fields": [{"name": "v", "type": "variant"}]})
+    others = {"d": Decimal("1.10"), "n": float("nan"), "t": date(2026, 12, 1), "u": uuid.UUID(ID), "x": b"\xff\0"}
+    for values in [{"a": 1}, {"b": 2}, {}], [{"a": 2**60 + 1}, {"a": 0.5}, {"a": "x"}, [1, "x", None], True, 7, "text", None]:
+        package.overwrite(url(api), topic, rows := [{"id": id, "v": value, "l": values} for id, value in enumerate(values)])
+        lines = strom(api.broker, "table", "read", topic, "--json").splitlines()
+        assert list(map(json.loads, lines)) == rows
+    package.write(url(api), topic, [{"id": 9, "v": others}])
+    assert texts(api, topic)[-1] == f'{{"d":1.10,"n":"NaN","t":"2026-12-01","u":"{ID}","x":"/wA="}}'
+    with pytest.raises(ValueError, match="row 1: column v: .*set"):
+        package.write(url(api), topic, [{"id": 0, "v": 1}, {"id": 1, "v": {1}}])
 
 
 def test_variants_inside_other_columns_are_json_too(api):

@@ -44,6 +44,15 @@ def test_frames_of_pandas_and_polars_are_written(url):
         strom.write(url, "pandas", pandas.DataFrame({"id": [1, 2], "item": ["tea", 3]}, index=[1, 0]))
 
 
+def test_the_objects_of_a_frame_become_variants(url, broker):
+    import numpy
+    import pandas
+
+    run(broker, "table", "load", "variants", "-", "--type", "v=variant", text='{"v": 1}', code=0)
+    strom.write(url, "variants", pandas.DataFrame({"v": [{"a": numpy.int64(1)}, {"b": pandas.NA}, numpy.array([1.5]), numpy.nan]}))
+    assert strom.read(url, "variants", variants="json")["v"].to_pylist() == ["1", '{"a":1}', '{"b":null}', "[1.5]", None]
+
+
 def test_periods_indexes_and_uuids_are_kept_or_refused(url, tmp_path):
     import pandas
     import polars

@@ -7,7 +7,7 @@ import warnings
 from typing import TYPE_CHECKING, Any, Dict, Iterable, Mapping, Optional
 
 from strom._access import Access, access
-from strom._api import call
+from strom._api import call, require
 from strom._rows import places
 from strom._writing import Import, checked_frame, topic_options, topic_path
 
@@ -30,8 +30,9 @@ def overwrite(url: Optional[str] = None, topic: str = "", rows: Any = None, filt
     if not topic or rows is None:
         raise TypeError("overwrite needs a topic and rows")
     selection: Dict[str, object] = {"all": True} if filter is None else _selection(filter)
-    frame: Frame = checked_frame(rows)
+    require("pyarrow", "strom.overwrite")
     with Import(access(url, user, password, profile, headers or {}), topic, timeout) as writer:
+        frame: Frame = checked_frame(rows, writer.find_columns())
         writer.open_table(frame, [], topic_options(partitions, configs))
         writer.overwrite(selection)
         count: int = writer.send(writer.widen(frame) if widen else frame, "insert", has_deletes=False)

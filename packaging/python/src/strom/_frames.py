@@ -9,7 +9,7 @@ import os
 import re
 from datetime import date, datetime, time
 from decimal import Decimal
-from typing import Any, Dict, Iterable, Iterator, List, Mapping, NamedTuple, Tuple
+from typing import Any, Callable, Dict, Iterable, Iterator, List, Mapping, NamedTuple, Tuple
 from uuid import UUID
 
 import pyarrow
@@ -33,8 +33,8 @@ class Frame(NamedTuple):
         return _declared(name, self.schema.field(name).type, self.is_inferred)
 
 
-def frame_of(rows: Any) -> Frame:
-    """Files and readers are read batch by batch."""
+def frame_of(rows: Any, prepare: Callable[[str, Any], Any] = lambda _, values: values) -> Frame:
+    """Files and readers are read batch by batch. `prepare` may change the values of each column that Arrow does not have yet."""
     if isinstance(rows, (str, os.PathLike)):
         try:
             file = importlib.import_module("pyarrow.parquet").ParquetFile(rows)
@@ -45,12 +45,13 @@ def frame_of(rows: Any) -> Frame:
         for number, row in enumerate(rows):
             if not isinstance(row, Mapping):
                 raise TypeError(f"row {number} is not a dictionary")
-        return _inferred((name, [row.get(name) for row in rows]) for name in dict.fromkeys(name for row in rows for name in row))
+        return _inferred(((name, [row.get(name) for row in rows]) for name in dict.fromkeys(name for row in rows for name in row)), prepare)
     if hasattr(rows, "reset_index") and hasattr(rows, "columns"):
-        return _inferred([*_index_of(rows), *rows.items()])
+        return _inferred([*_index_of(rows), *rows.items()], prepare)
     if hasattr(rows, "get_columns"):
         # polars gives Arrow only the addresses of Python's objects.
-        arrays = [_column(each.name, each.to_list()) if str(each.dtype) == "Object" else each.to_arrow() for each in rows.get_columns()]
+        arrays = [_column(each.name, prepare(each.name, each.to_list())) if str(each.dtype) == "Object" else each.to_arrow()
+                  for each in rows.get_columns()]
         rows = pyarrow.table(arrays, rows.columns)
     elif hasattr(rows, "to_arrow"):
         rows = rows.to_arrow()
@@ -83,8 +84,8 @@ def _index_of(frame: Any) -> Iterator[Tuple[Any, Any]]:
             raise ValueError(f"the index and a column have the name {name}; name the index with rename_axis, or drop it with reset_index(drop=True)")
 
 
-def _inferred(columns: Iterable[Any]) -> Frame:
-    found = [(str(name), _column(name, values)) for name, values in columns]
+def _inferred(columns: Iterable[Any], prepare: Callable[[str, Any], Any]) -> Frame:
+    found = [(str(name), _column(name, prepare(str(name), values))) for name, values in columns]
     table = pyarrow.table([array for _, array in found], [name for name, _ in found])
     return Frame(table.schema, table.to_batches(), is_inferred=True)
 
@@ -113,18 +114,18 @@ def _array(values: Any) -> Any:
     except (OverflowError, ValueError, pyarrow.ArrowTypeError) as error:
         is_large = isinstance(error, OverflowError)
         # Among values that are no floats, NaN stands for a missing one.
-        array = pyarrow.array([None if _is_missing(value) else _plain(value, is_large) for value in values], from_pandas=not isinstance(values, list))
+        array = pyarrow.array([None if is_missing(value) else _plain(value, is_large) for value in values], from_pandas=not isinstance(values, list))
     if str(getattr(values, "dtype", "object")) == "object" and re.search("date|time", str(array.type)):
         kinds: Dict[str, str] = {}
         for path, kind in _times(list(values), ""):
             if kinds.setdefault(path, kind) != kind:
                 raise ValueError(f"it has both {kinds[path]} and {kind}")
-        if isinstance(values, list) and any(map(_is_missing, values)):
+        if isinstance(values, list) and any(map(is_missing, values)):
             return pyarrow.array(values, from_pandas=True)
     return array
 
 
-def _is_missing(value: Any) -> bool:
+def is_missing(value: Any) -> bool:
     return type(value).__name__ in ("NAType", "NaTType") or (isinstance(value, float) and value != value)
 
 

@@ -14,6 +14,7 @@ from strom._api import ApiError, call, require
 
 if TYPE_CHECKING:
     from strom._frames import Frame
+    from strom._json import Column
 
 #: `strom.read` adds these to the columns of a row.
 _OF_RECORDS = ("__partition", "__leader_epoch", "__offset", "__timestamp", "__key", "__key_decoded", "__headers", "__value",
@@ -53,10 +54,12 @@ def write(url: Optional[str] = None, topic: str = "", rows: Any = None, *, prima
         raise TypeError("write needs a topic, and rows or delete")
     if replace and delete is not None:
         raise TypeError("replace removes all old rows, so it takes no delete")
-    frames = {verb: checked_frame(given) for verb, given in (("delete", delete), ("insert", rows)) if given is not None}
+    require("pyarrow", "strom.write")
     key = [primary_key] if isinstance(primary_key, str) else list(primary_key or ())
     options = topic_options(partitions, configs)
     with Import(access(url, user, password, profile, headers or {}), topic, timeout) as writer:
+        columns: Sequence[Column] = [] if replace else writer.find_columns()
+        frames = {verb: checked_frame(given, columns) for verb, given in (("delete", delete), ("insert", rows)) if given is not None}
         if not (replace and writer.open_stage(frames["insert"], None if primary_key is None else key, options)):
             writer.open_table(frames.get("insert"), key, options)
             if replace and not writer.has_created:
@@ -89,11 +92,11 @@ def drop(url: Optional[str] = None, topic: str = "", keep_lake: bool = False, *,
          context=broker.context, method="DELETE")
 
 
-def checked_frame(rows: Any) -> Frame:
-    require("pyarrow", "strom.write")
+def checked_frame(rows: Any, columns: Sequence[Column]) -> Frame:
     from strom._frames import frame_of
+    from strom._variants import with_variants_as_texts
 
-    frame: Frame = frame_of(rows)
+    frame: Frame = frame_of(rows, lambda name, values: with_variants_as_texts(columns, name, values))
     if len(set(frame.schema.names)) < len(frame.schema.names):
         raise ValueError(f"two columns have the name {max(frame.schema.names, key=frame.schema.names.count)}")
     return frame
@@ -153,14 +156,19 @@ class Import:
             self.warnings[answer["warning"]] = None
         return answer
 
+    def find_columns(self, must_exist: bool = False) -> Sequence[Column]:
+        """The columns of the table, or none if it is missing."""
+        try:
+            self._table = self._table or self._ask("GET", f"{self._path}/table")
+        except ApiError as error:
+            if error.status != 404 or must_exist:
+                raise
+        return list(self._table.get("columns", ()))
+
     def open_table(self, frame: Optional[Frame], key: List[str], options: Mapping[str, object]) -> None:
         from strom._json import column_of
 
-        try:
-            self._table = self._ask("GET", f"{self._path}/table")
-        except ApiError as error:
-            if error.status != 404 or frame is None:
-                raise
+        self.find_columns(must_exist=frame is None)
         if frame and (not self._table or (_names(frame) and self._is_blank())):
             self._create({**self._definition(frame, key), **options})
         own = [name.replace("__key_decoded.", "", 1) for name in self._table["key"]]
