@@ -7,6 +7,8 @@ import RecordText
 import SchemaFormats
 
 /// The fields of a row's key or value: from the record's bytes if the row has kept them, and else from its columns.
+///
+/// A Variant is its JSON, as users see it, although its record has only bytes.
 final class ColumnFields: PartFields {
     /// The columns to which one path of the filter can lead.
     struct Ways {
@@ -38,7 +40,7 @@ final class ColumnFields: PartFields {
     private let json: FieldReader
 
     init(_ part: RecordPart, of table: TableColumns, for paths: [FieldPath]) {
-        let all = table[part]
+        let all: [Column] = table[part].map(\.showingVariants)
         let steps: [ArraySlice<PathStep>?] = paths.map { path in
             guard path.root.rawValue == part.rawValue else { return nil }
             return part == .key ? path.steps[...] : Self.withoutEnvelopes(path.steps, in: table)
@@ -85,7 +87,11 @@ final class ColumnFields: PartFields {
     func any(_ path: Int, in bytes: RawSpan, for use: FieldUse, _ body: Predicate) -> Bool {
         if let stored {
             if stored.any(path, in: bytes, for: use, body) { return true }
-            if stored.any(path, in: bytes, for: .presence, { _, _ in true }) { return false }
+            if stored.any(path, in: bytes, for: .presence, { _, _ in true }),
+                !(ways[path].isRoot ? columns : ways[path].all.map(\.end)).storeVariants
+            {
+                return false
+            }
         }
         if ways[path].isRoot, !isWhole {
             let results: [Bool] = [row, row.verbatim(among: columns)].map {
@@ -140,7 +146,7 @@ final class ColumnFields: PartFields {
             return
                 "is a number whose original text the table does not keep; compare it without quotes"
         }
-        if !column.parts.isEmpty,
+        if !column.parts.isEmpty, column.kind != .variant,
             case let text = value.verbatim(among: column.parts).text(in: column),
             test(String(decoding: text, as: UTF8.self), body) != holds
         {
@@ -165,11 +171,18 @@ final class ColumnFields: PartFields {
     {
         let text = value.text(in: way.end)
         let bytes = unsafe text.span.bytes
-        guard way.end.kind == .json || way.end.kind == .extra,
+        guard [.json, .extra, .variant].contains(way.end.kind),
             let rest = rests.firstIndex(of: way.rest)
         else { return body(bytes, value.encoding(in: way.end)) }
         json.read(json: bytes)
         return json.any(rest, in: bytes, for: use, body)
+    }
+}
+
+extension [Column] {
+    /// Whether one of them, at any depth, is the struct that stores a Variant.
+    fileprivate var storeVariants: Bool {
+        contains { $0.kind == .variant && !$0.parts.isEmpty || $0.parts.storeVariants }
     }
 }
 

@@ -47,7 +47,7 @@ struct ColumnPath {
         case (.union, _):
             paths = parts.indices.flatMap { all(steps, in: parts[$0], after: .part($0)) }
             paths += all(steps, among: parts)
-        case (_, nil), (.json, _), (.extra, _):
+        case (_, nil), (.json, _), (.extra, _), (.variant, _):
             paths = [ColumnPath(end: column, rest: Array(steps))]
         case (.record, _): paths = all(steps, among: parts)
         case (.list, .element(let index)?):

@@ -18,7 +18,7 @@ import Syscalls
 struct ErasedRecords {
     private let leaders: TopicLeaders
     private let lake: LakeClient
-    private let isKeyed: Bool
+    let isKeyed: Bool
     private let runs: OffsetRuns
     /// With those whose rows stay, because only other bytes of them match.
     private(set) var count: Int64 = 0

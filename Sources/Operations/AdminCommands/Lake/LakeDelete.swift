@@ -9,6 +9,7 @@ import Filtering
 import KafkaClient
 import KafkaMessages
 import KafkaProtocol
+import RecordText
 import ServiceMessages
 import Syscalls
 import Telemetry
@@ -76,9 +77,8 @@ struct LakeDelete: ParsableCommand {
         let client = try LakeClient(options)
         guard let status = try client.status(of: table) else { throw Failure.noTable(table) }
         let lack: String? = try flush(status, by: client)
-        let deletion: AskLakeRequest.Deletion = .init(
-            id: Uuid(high: .random(in: 0 ... .max), low: .random(in: 0 ... .max)),
-            condition: condition, nowMs: Timestamp.now().rawValue,
+        var deletion: AskLakeRequest.Deletion = .init(
+            id: Self.newID(), condition: condition, nowMs: Timestamp.now().rawValue,
             keyFormat: keyFormat?.rawValue ?? "", graceMs: grace?.milliseconds ?? 3_600_000,
             isDryRun: dryRun.isOn)
         var reports = try client.delete(deletion, from: table)
@@ -100,6 +100,14 @@ struct LakeDelete: ParsableCommand {
         }
         let records: ErasedRecords? = hideRecords(
             of: deletion, status, by: client, noting: &reports[0].problems)
+        if records?.isKeyed == true, status.mode != "upsert", !dryRun.isOn {
+            // An append table has a row for each tombstone, with its key.
+            if let lack = try flush(status, by: client), reports[0].problems.isEmpty {
+                reports[0].problems.append(lack)
+            }
+            deletion.id = Self.newID()
+            reports[0].purgeTimeMs = try client.delete(deletion, from: table)[0].purgeTimeMs
+        }
         if options.json {
             try Output.print(.array(reports.map { json($0, records: records?.count) }))
         } else {
@@ -111,6 +119,10 @@ struct LakeDelete: ParsableCommand {
         }
         guard !problems.isEmpty else { return }
         throw Failure(problems.joined(separator: "; "), advice: "See docs/how-to/erasing.md.")
+    }
+
+    private static func newID() -> Uuid {
+        Uuid(high: .random(in: 0 ... .max), low: .random(in: 0 ... .max))
     }
 
     /// Takes the matching records of the table's topic from the readers of rows; nil if they are not known.
@@ -131,7 +143,8 @@ struct LakeDelete: ParsableCommand {
                         + "repeat the command after `strom cluster upgrade`")
                 return nil
             }
-            let isKeyed: Bool = status.mode == "upsert"
+            let isKeyed: Bool =
+                try status.mode == "upsert" || TopicFormats(of: status.topic, by: client).isKeyed
             records = try ErasedRecords(
                 of: deletion, in: TopicLeaders(of: status.topic, by: client), isKeyed: isKeyed, lake
             )
@@ -140,6 +153,8 @@ struct LakeDelete: ParsableCommand {
             let reason: String =
                 (error as? ClientError)?.message ?? (error as? Failure)?.sentence ?? "\(error)"
             problems.append("readers of rows may still get the rows from its topic: \(reason)")
+            // Compaction removes no record that lacks a tombstone.
+            if records?.isKeyed == true { return nil }
         }
         return records
     }

@@ -1,5 +1,6 @@
 """Lake tables follow the rows that statements delete, and readers of rows follow `strom lake delete`."""
 
+import json
 import re
 import shlex
 
@@ -100,3 +101,32 @@ def test_an_erasure_deletes_the_keys_whose_rows_match(broker, setting):
     assert "max.compaction.lag.ms" in erase(broker)
     all_have(broker, [(2, 2), (2, 3)])
     assert [each["rows"] + each["hiddenRows"] for each in strom(broker, "lake", "delete", "t", "--where", "n = 1", "--dry-run")][-1] == 0
+
+
+@pytest.mark.parametrize("setting", ["strom.merge=last", "strom.changes=true"])
+def test_an_erasure_deletes_the_keys_of_a_topic_with_an_append_table(broker, setting):
+    made(broker, [(1, 1), (2, 2)], "strom.lake=iceberg", "strom.lake.mode=append", setting, key=("--primary-key", "n"))
+    assert "max.compaction.lag.ms" in commands.said(broker, "lake", "delete", "t", "--where", "key.n = 1")
+    assert rows(broker) == [(2, 2)]
+    strom(broker, "lake", "flush", "t")
+    assert catalog(broker).load_table("strom.t").scan().to_arrow()["n"].to_pylist() == [2]
+
+
+def test_an_erasure_does_not_promise_compaction_without_a_tombstone(broker):
+    made(broker, [(1, 1)], "strom.lake=iceberg", "strom.deletes=refuse", key=("--primary-key", "n"))
+    told = commands.said(broker, "lake", "delete", "t", "--where", ONE, succeeds=False)
+    assert "strom.deletes=refuse" in told and "compaction" not in told
+
+
+def test_an_erasure_searches_the_json_of_variants(broker):
+    commands.strom(broker, "table", "load", "t", "-", "--config", "strom.lake=iceberg", text='{"id": 0}')
+    values = [{"user": "ann", "tags": [4711]}, "ann", {"user": "bo"}]
+    lines = "".join(json.dumps({"id": id, "v": value}) + "\n" for id, value in enumerate(values, 1))
+    commands.strom(broker, "table", "load", "t", "-", "--widen", "--type", "v=variant", text=lines)
+    for condition, count in {"value contains 'ann'": 2, "v contains 'ann'": 2, "v = 'ann'": 1, "v.tags[0] = 4711": 1, "v is null": 1}.items():
+        (found,) = strom(broker, "lake", "delete", "t", "--where", condition, "--dry-run")
+        assert (found["rows"], found["recordsInTopic"]) == (count, count), condition
+    assert "v.usr" in commands.strom(broker, "lake", "delete", "t", "--where", "v.usr != 'bo'", code=1)
+    strom(broker, "lake", "delete", "t", "--where", "v.user = 'ann'")
+    for table in read(Api(broker), "t", "id"), catalog(broker).load_table("strom.t").scan().to_arrow():
+        assert sorted(table["id"].to_pylist()) == [0, 2, 3]
