@@ -9,7 +9,7 @@ package struct RowChange {
 
     /// Its position among the changes of its call.
     package let number: Int
-    let kind: Kind
+    package let kind: Kind
     /// Where the body of the call has the object with its values, by the names of their columns.
     ///
     /// An update names only the columns that it sets.

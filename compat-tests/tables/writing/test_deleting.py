@@ -86,6 +86,15 @@ def test_a_row_that_does_not_match_changes_nothing(api):
     assert rows(api, "strays") == day(1, 1) + day(2, 2)
 
 
+def test_a_transaction_with_rows_only_for_another_table_deletes_nothing(api):
+    for name in "left", "right":
+        load(api, name, day(1, 1))
+    transaction = imported(api, "right", day(1, 2))
+    assert "none for left" in delete(api, "left", 409, filter=ONE, transaction=transaction)["message"]
+    api.post("/imports/end", {"transaction": transaction, "commit": False})
+    assert rows(api, "left") == day(1, 1)
+
+
 def test_a_repeated_call_deletes_no_new_row_and_the_later_replacement_wins(api):
     load(api, "twice", day(1, 1) + day(2, 2), "--partitions", "1")
     first, second, other = (imported(api, "twice", new) for new in (day(1, 3), day(1, 4), day(2, 5)))
@@ -152,7 +161,7 @@ def test_what_is_not_sound_is_refused(api):
     for name, words in {"keyed": "primary key", "summed": "primary key", "summed__in": "merged table", "kept": "strom.deletes"}.items():
         assert words in delete(api, name, 409, all=True)["message"] and words in api.post(f"/topics/{name}/truncate", {}, 409)["message"]
         assert not api.get(f"/topics/{name}/table")["deletions"]["allowed"]
-    assert "primary key" in load(api, "keyed", day(1, 2), "--replace-where", ONE, code=1)
+    assert "strom table load keyed FILE --replace" in load(api, "keyed", day(1, 2), "--replace-where", ONE, code=1)
     assert "protection" in strom(api.broker, "table", "truncate", "safe", code=1)
     assert "masked" in delete(api, "cards", 403, filter=ONE)["message"] and delete(api, "cards", filter="n = 1")["deleted"] == 1
     assert "cannot get a primary key" in strom(api.broker, "config", "set", "--topic", "cards", "cleanup.policy=compact", code=1)

@@ -11,13 +11,13 @@ extension TopicImage {
     package func objectionToDeletions(
         under configuration: TopicConfiguration, isErasure: Bool = false
     ) -> (reason: String, advice: String?)? {
-        if isInternal {
+        if isInternal || name == SchemasTopic.name {
             ("topic \(name) belongs to the brokers", nil)
         } else if configuration.isKeyed {
             (
                 "\(name) has a primary key, so its rows are deleted by their keys",
                 "Use DELETE in Flink or Spark, or the deletes of strom.write or of POST /rows. "
-                    + "`strom table load --replace` replaces all its rows."
+                    + "`strom table load \(name) FILE --replace` replaces all its rows."
             )
         } else if let input = definition.mergeInput {
             ("\(name) has the changes of the merged table \(input.table)", nil)

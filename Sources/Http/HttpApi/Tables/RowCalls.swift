@@ -1,4 +1,5 @@
 import ClusterBroker
+import ClusterMetadata
 import Encoding
 import KafkaClient
 import KafkaProtocol
@@ -74,6 +75,11 @@ enum RowCalls {
 
     private static func write(_ call: ApiCall) throws -> HttpAnswer {
         let (changes, columns, body) = try read(call, members: ["rows", "columns", "transaction"])
+        // A script that truncates every table must not take the columns of all of them.
+        if call.parameters[0] == SchemasTopic.name, changes.contains(where: { $0.kind == .delete })
+        {
+            throw ApiError(409, "topic \(SchemasTopic.name) belongs to the brokers")
+        }
         let text: String? = try body.field("transaction", "text", \.string)
         let transaction: ImportTransaction? = try text.map { try ImportTransaction($0, for: call) }
         let mark: String = columns.map(mark) ?? ""

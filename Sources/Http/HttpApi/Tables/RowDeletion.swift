@@ -194,6 +194,12 @@ struct RowDeletion {
                 topic: topic.name, partition: index
             ).first { $0.id == known.producerID }?.transactionStart
         }
+        // Only a record in this table can tell readers how the transaction has ended.
+        if firsts.isEmpty, let other = known.partitions.first(where: { $0.topic != topic.name }) {
+            throw ApiError(
+                409, "the transaction has rows for \(other.topic), but none for \(topic.name)",
+                advice: "End the import, and delete the old rows in a call of its own.")
+        }
         return firsts
     }
 

@@ -37,6 +37,7 @@ def test_a_refused_call_changes_nothing(api, url):
         (strom.ApiError, "dya", lambda: strom.overwrite(url, "kept", SALES, "dya = 'mon'")),
         (strom.ApiError, "dya", lambda: strom.overwrite(url, "missing", SALES, "dya = 'mon'")),
         (strom.ApiError, "missing", lambda: strom.truncate(url, "missing")),
+        (strom.ApiError, "belongs to the brokers", lambda: strom.truncate(url, "_schemas")),
         (ValueError, "empty", lambda: strom.overwrite(url, "kept", SALES, " ")),
         (ValueError, "strom.truncate", lambda: strom.delete(url, "kept")),
         (TypeError, "not list", lambda: strom.delete(url, "kept", [{"n": 1}])),
