@@ -25,6 +25,14 @@ def test_a_cluster_that_uses_only_kafkas_features_loses_nothing(broker):
     assert "strom export --for-kafka" in strom(broker, "migrate", "check", "--back", "--strict")
 
 
+def test_topics_that_mirrormaker_would_skip_or_rename_block_the_copy(broker):
+    lost = {"__private", ".hidden", "heartbeats", "device-heartbeats"}
+    for topic in *lost, "_private", "heartbeats-v2", "audit.replica":
+        strom(broker, "topic", "create", topic)
+    strom(broker, "group", "reset", "--create", "billing", "--topic", "_private", "--to-earliest", "--execute")
+    assert findings(broker, code=1) == {"blocker names": lost}
+
+
 def test_the_check_names_what_is_lost_and_the_export_keeps_the_rest(broker_with, tmp_path):
     broker = broker_with([*SERVED, AUTHORIZER, "super.users=User:ANONYMOUS", "log.retention.hours=720",
                           f"strom.tier=file://{tmp_path}/bucket"])

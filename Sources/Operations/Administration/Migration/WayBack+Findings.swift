@@ -65,6 +65,16 @@ extension WayBack {
     }
 
     private func checkRecords(of topic: Topic, _ found: inout MigrationFindings) {
+        // No setting of MirrorMaker changes these rules of its IdentityReplicationPolicy.
+        if topic.name.hasPrefix("__") || topic.name.hasPrefix(".")
+            || topic.name.hasSuffix("heartbeats")
+        {
+            found.add(
+                .blocker, "names", "MirrorMaker would skip or rename topics", of: topic.name,
+                advice:
+                    "Use names that neither begin with __ or a dot nor end with heartbeats, and delete these topics."
+            )
+        }
         if topic.servesMovedKeys {
             found.add(
                 .blocker, "rescaling", "the copy would keep the old rows of moved keys",
