@@ -107,7 +107,7 @@ struct MirroredTopics {
                 if let obstacle = try obstacle(
                     to: topic, copy: present[name], options, standby, origin)
                 {
-                    leaveOut(name, try deleteIfReset(present[name], obstacle), notify)
+                    leaveOut(name, try deleteIfReset(present[name], obstacle, standby), notify)
                     continue
                 }
                 let own: [String] =
@@ -151,10 +151,11 @@ struct MirroredTopics {
 
     /// Deletes the copy of a topic that a reset of its application has replaced; the next update makes it anew.
     private mutating func deleteIfReset(
-        _ copy: MetadataResponse.Topics?, _ finding: MirrorCheckpoints.Finding
+        _ copy: MetadataResponse.Topics?, _ finding: MirrorCheckpoints.Finding,
+        _ standby: StandbyState
     ) throws(ClientError) -> MirrorCheckpoints.Finding {
         guard finding.state == .replaced, let copy, let name = copy.name,
-            try StreamsTopics.has(name, in: source)
+            try StreamsTopics.wasReset(name, in: source, target: target, standby)
         else { return finding }
         let reset: String = "topic \(name) was created again by Kafka Streams, and is copied anew"
         guard followed.delay.hold(["\(copy.topicId)"], of: name).isEmpty else {

@@ -11,13 +11,35 @@ enum StreamsTopics {
         "-subscription-response-topic",
     ]
 
-    /// Whether a topic has such a name, which begins with the application's group, and the setting that Streams gives them all.
-    static func has(_ topic: String, in cluster: KafkaClient) throws(ClientError) -> Bool {
+    /// Whether a topic that was created again is one of them, and its application was reset.
+    ///
+    /// A reset keeps the input. If that is gone too, the source may have lost its disks, and the copy be all that is left.
+    static func wasReset(
+        _ topic: String, in source: KafkaClient, target: KafkaClient, _ standby: StandbyState
+    ) throws(ClientError) -> Bool {
+        let groups: [String] = try applications(of: topic, in: source)
+        guard !groups.isEmpty else { return false }
+        let originals: [String: MetadataResponse.Topics] = try source.topicsByName()
+        for group in groups {
+            for input in Set(try target.committedOffsets(of: group).map(\.topic))
+            where standby.copies[input] != nil && !suffixes.contains(where: input.hasSuffix) {
+                guard let original = originals[input],
+                    try standby.mark(of: input)?.isOf(original.topicId) == true
+                else { return false }
+            }
+        }
+        return true
+    }
+
+    /// Returns the groups with which the name begins, if a topic has such a name and the setting that Streams gives them all.
+    private static func applications(of topic: String, in cluster: KafkaClient) throws(ClientError)
+        -> [String]
+    {
         guard let suffix = suffixes.first(where: topic.hasSuffix),
             try cluster.configs(of: .topic(topic), keys: ["message.timestamp.type"])
                 .contains(where: { $0.isOwn && $0.value == "CreateTime" })
-        else { return false }
+        else { return [] }
         let stem: String = String(topic.dropLast(suffix.count))
-        return try cluster.groups().contains { stem.hasPrefix("\($0.id)-") }
+        return try cluster.groups().map(\.id).filter { stem.hasPrefix("\($0)-") }
     }
 }

@@ -1,6 +1,7 @@
 """What Kafka Streams does to its internal topics: it deletes the records that it has processed, and a reset deletes the topics."""
 
 import random
+import shutil
 
 import pytest
 from lib.cluster import until
@@ -114,6 +115,23 @@ def test_a_reset_of_an_application_has_its_internal_topics_copied_anew(source, t
     assert "not all topics are copied" in copy(source, target, code=1)
     is_equal(source.bootstrap, target.bootstrap, internal)
     assert [edges(target.bootstrap, name) for name in others] == [(0, 2)] * 3
+
+
+def test_a_primary_that_comes_back_empty_takes_no_changelog_with_it(source, target):
+    def start_application():
+        write(source.bootstrap, 1)
+        strom(source, "topic", "create", "app-counts-changelog", *OF_STREAMS)
+        strom(source, "group", "reset", "--create", "app", "-t", "t", "--to-earliest", "--execute")
+
+    start_application()
+    strom(source, "produce", "app-counts-changelog", text="state\n")
+    copy(source, target)
+    source.end()
+    shutil.rmtree(source.data)
+    source.start()
+    start_application()
+    assert "not all topics are copied" in copy(source, target, code=1)
+    assert strom(target, "consume", "app-counts-changelog") == "state\n"
 
 
 def test_a_delay_keeps_deleted_records_and_the_longer_retention_for_a_failover(source, target):
