@@ -219,6 +219,7 @@ final class Switchover {
             guard stage != .opening else { return }
             try readiness.confirm(producers)
             try readiness.checkNothingIsLost()
+            try mirror.checkOriginals(in: try StandbyState(standby.client), standby.name)
             accepted = readiness.gaps.flatMap(\.sentences)
             try standby.take(.decideToOpen, id, after: previous)
         }

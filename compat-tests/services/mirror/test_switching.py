@@ -180,6 +180,8 @@ def test_no_copy_stays_closed_in_the_new_primary(api, standby):
     assert "topic deleted is left out" in switch(primary, standby, "t", "other", code=1)
     strom(primary, "topic", "delete", "deleted")
     assert "strom topic delete deleted" in switch(primary, standby, code=1)
+    killed_after("close", primary, standby, "--exclude", "deleted")
+    assert "strom topic delete deleted" in switch(primary, standby, code=1)
     strom(standby, "topic", "delete", "deleted")
     assert switch(primary, standby)["topics"] == ["other", "t"]
 
