@@ -30,7 +30,8 @@ import Testing
         var frame = buffer.mutableBytes
         var transaction = TransactionalAppend()
         let check = try replica.transactionCheck(
-            producerID: header.producerID, epoch: header.producerEpoch, baseSequence: 0, now: world.now)
+            producerID: header.producerID, epoch: header.producerEpoch, baseSequence: 0,
+            now: world.now)
         if case .verify(let given) = check { transaction.verificationGuard = given }
         _ = try replica.append(
             &frame, batchAt: 0..<header.byteCount, header: header, requiredAcks: -1,

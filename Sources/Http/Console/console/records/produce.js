@@ -107,7 +107,8 @@ export async function produce(list, topic, old) {
                 partition: values.partition ? `${+values.partition}` : stays ? old.json.partition : "",
             });
             /** @type {Api.ProducedRecords} */
-            const { records: [result], warning } = await call("POST", path`topics/${values.topic}/records`, { body });
+            const { records = [], warning } = await call("POST", path`topics/${values.topic}/records`, { body });
+            const [result] = records;
             if (result.error) {
                 throw new Failure(503, result.error, "Look whether it was written before you send it again.");
             }

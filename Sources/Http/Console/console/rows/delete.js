@@ -29,7 +29,10 @@ export function deleteRows(view, topic, value) {
         body: () => [field("Condition in SQL", "filter", { value, required: true, placeholder: "day = '2026-12-01'" })],
         async preview({ filter }) {
             const { deleted } = await deletion(topic, { filter, dryRun: true });
-            return notice("bad", `This deletes ${plural(deleted ?? 0, "row")} for good. Consumers still get their records.`);
+            return notice(
+                "bad",
+                `This deletes ${plural(deleted ?? 0, "row")} for good. Consumers still get their records.`,
+            );
         },
         async act({ filter }, { signal }) {
             const { deleted, warning } = await deletion(topic, { filter }, signal);

@@ -35,7 +35,7 @@ public class WrittenPartitionsTest {
         }
         assertEquals(
                 "dt is null or dt >= '1970-01-01' and dt <= '1970-01-04' or dt in"
-                    + " ('1970-01-08','1970-01-10')",
+                        + " ('1970-01-08','1970-01-10')",
                 text(partitions));
     }
 
@@ -48,7 +48,7 @@ public class WrittenPartitionsTest {
         }
         assertEquals(
                 "dt in ('1970-01-01','1970-01-03') and land in ('no','se') or dt in ('1970-01-02')"
-                    + " and land in ('se')",
+                        + " and land in ('se')",
                 text(partitions));
     }
 
