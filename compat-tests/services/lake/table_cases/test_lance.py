@@ -268,9 +268,20 @@ def test_an_erasure_deletes_expired_rows_only_on_request(shop, tmp_path):
     until(lambda: strom(shop.broker, "lake", "flush", "t") and status(shop.broker, "t")["rows"] == 2, "retention", 60, pause=0.2)
     assert not copied(shop, tmp_path, "--delete-expired") and len(values(tmp_path)) == 3
     erase(shop)
+    put(shop, "newer")
     refused = copy(shop.broker, "t", tmp_path)
     assert refused.returncode == 1 and "--delete-expired" in refused.stderr and len(values(tmp_path)) == 3
-    assert not copied(shop, tmp_path, "--delete-expired") and values(tmp_path) == ["new"]
+    assert not copied(shop, tmp_path, "--delete-expired") and values(tmp_path) == ["new", "newer"]
+
+
+def test_a_deletion_leaves_the_earlier_versions(shop, tmp_path):
+    create(shop.broker, "t", *TEXTS)
+    put(shop, "a", "b")
+    copied(shop, tmp_path)
+    strom(shop.broker, "table", "delete", "t", "--where", "value = 'a'")
+    for _ in range(2):
+        copied(shop, tmp_path, "--grace", "0")
+    assert values(tmp_path) == ["b"] and dataset(tmp_path).checkout_version(1).count_rows() == 2
 
 
 def test_a_copy_that_began_after_an_erasure_keeps_its_versions(shop, tmp_path):

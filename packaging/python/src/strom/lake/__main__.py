@@ -33,7 +33,7 @@ def parser() -> argparse.ArgumentParser:
     lance.add_argument("--skip-missed", action="store_true", help="go on without the rows that were removed before this start")
     lance.add_argument("--group", metavar="NAME", help="commit the copied offsets to this consumer group, which then shows the lag")
     lance.add_argument("--grace", type=float, default=3600, metavar="SECONDS", help="how long the versions from before an erasure stay (3600)")
-    lance.add_argument("--delete-expired", action="store_true", help="let an erasure also delete the rows that have expired from the table")
+    lance.add_argument("--delete-expired", action="store_true", help="let an erasure or a deletion also delete the rows that have expired from the table")
     lance.add_argument("--interval", type=float, default=10, metavar="SECONDS", help="time between looks for new rows (10)")
     lance.add_argument("--batch-rows", type=int, default=100_000, metavar="COUNT", help="most rows in a commit, except of an upsert table (100000)")
     lance.add_argument("--compact-interval", type=float, default=3600, metavar="SECONDS", help="time between compactions of the data set (3600)")
@@ -74,10 +74,16 @@ class Copier:
         erasures = Erasures.of(table)
         if self._copy.position() is None:
             self._copy.begin_after(erasures)
+        followed: Erasures = self._copy.erasures()
+        has_lost_rows: bool = erasures.exceed(followed) or erasures.deleted > followed.deleted
+        # It stops before it adds the rows of a replacement whose old rows it could not delete.
+        if has_lost_rows and int(table.properties.get("strom.expired.rows", 0)) and not self._given.delete_expired:
+            raise LakeError("The data set has rows that were erased or deleted, and cannot tell them from those that have expired. "
+                            "--delete-expired deletes both.")
         for line in self._copy_rows(table):
             yield line
             yield from self._maintain(has_committed=True)
-        if erasures.exceed(self._copy.erasures()):
+        if has_lost_rows:
             yield from self._erase(table, erasures)
         with self._writing():
             count = self._copy.purge()
@@ -106,15 +112,16 @@ class Copier:
             yield f"{added} new rows, {len(removed)} replaced or deleted"
 
     def _erase(self, table: Any, erasures: Erasures) -> Iterator[str]:
-        if int(table.properties.get("strom.expired.rows", 0)) and not self._given.delete_expired:
-            raise LakeError("The data set has rows that were erased, and cannot tell them from those that have expired. "
-                            "--delete-expired deletes both.")
         pieces, removed = erased(self._source, table, self._copy.columns(compared_columns(table)))
         if len(removed):
             self._commit(table, pieces, self._copy.position(), removed)
+        is_erasure: bool = erasures.exceed(self._copy.erasures())
         with self._writing():
-            self._copy.seal(erasures, self._given.grace)
-        yield f"followed an erasure, which has changed {len(removed)} more rows"
+            if is_erasure:
+                self._copy.seal(erasures, self._given.grace)
+            else:
+                self._copy.note_deletions(erasures.deleted)
+        yield f"followed {'an erasure' if is_erasure else 'a deletion'}, which has changed {len(removed)} more rows"
 
     def _commit(self, table: Any, pieces: Iterable[Any], position: Any, removed: Any = None) -> None:
         def stored(columns: Sequence[str]) -> Any:

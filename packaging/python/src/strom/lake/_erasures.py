@@ -1,4 +1,4 @@
-"""What `strom lake delete` has removed from a table, and a copy still has.
+"""What `strom lake delete` or a deletion of rows has removed from a table, and a copy still has.
 
 The broker stores the condition nowhere. So a copy is compared with the table: it loses the rows that the table lacks, and gets
 those again that have lost their `__value`.
@@ -16,17 +16,19 @@ VALUE = "__value"
 
 
 class Erasures(NamedTuple):
-    """The count of a table's erased and deleted rows, and the sequence number of the last erasure, which may have removed no whole row."""
+    """The count of a table's erased rows, and the sequence number of the last erasure, which may have removed no whole row."""
 
     rows: int = 0
     sequence: int = 0
+    #: The rows that statements have deleted, which earlier versions of a copy may keep.
+    deleted: int = 0
 
     @staticmethod
     def of(table: Any) -> Erasures:
         # Earlier releases of the broker name an erasure only until its purge has ended.
         sequences = [purge["before"] for purge in json.loads(table.properties.get("strom.purges", "[]"))]
-        rows: int = sum(int(table.properties.get(name, 0)) for name in ("strom.erased.rows", "strom.deleted.rows"))
-        return Erasures(rows, max([int(table.properties.get("strom.last.erasure", 0)), *sequences]))
+        rows, last, deleted = (int(table.properties.get(f"strom.{name}", 0)) for name in ("erased.rows", "last.erasure", "deleted.rows"))
+        return Erasures(rows, max([last, *sequences]), deleted)
 
     def exceed(self, followed: Erasures) -> bool:
         return self.rows > followed.rows or self.sequence > followed.sequence

@@ -96,6 +96,10 @@ class LanceCopy:
         """For a data set that does not exist yet, and so has no erased rows."""
         self._notes[ERASURES] = json.dumps(erasures)
 
+    def note_deletions(self, count: int) -> None:
+        """Notes that it has followed so many deleted rows."""
+        self._note({ERASURES: json.dumps(self.erasures()._replace(deleted=count))})
+
     def seal(self, erasures: Erasures, grace: float) -> None:
         """Rewrites the files with deleted rows, and notes that all earlier versions must go after `grace` seconds."""
         dataset = self.newest()
