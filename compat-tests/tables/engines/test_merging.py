@@ -1,5 +1,6 @@
-"""The manual's example of a merged table in Flink, and what NULL does in both engines."""
+"""The manual's example of a merged table in Flink, and what NULL and an expiry do in both engines."""
 
+import contextlib
 import re
 from pathlib import Path
 
@@ -88,3 +89,25 @@ def test_one_option_says_what_null_does(engine):
     becomes(engine.api, "nulls", ["id", "name", "city"], [(1, "old", "new"), (2, None, "new"), (3, None if isinstance(engine, Flink) else "old", "new")])
     assert "strom.merge=partial or aggregate" in failure(insert, "whole", 1, "keep")
     assert "sink.nulls" in failure(insert, "nulls", 1, "maybe")
+
+
+def test_a_stream_loses_the_rows_that_expire(engine):
+    def insert(values, *wanted):
+        engine.batch(f"INSERT INTO sessions VALUES {values}")
+        copy_has(*wanted)
+
+    def copy_has(*wanted):
+        becomes(engine.api, "sessions", ["id", "n", "ok"], list(wanted))
+        assert sorted(engine.batch("SELECT * FROM sessions")) == list(map(list, wanted))
+        if not isinstance(engine, Flink):
+            engine.stream("strom.sessions", ["*", "__change"], "strom.seen", {})
+        becomes(engine.api, "seen", ["id", "n", "ok"], list(wanted))
+
+    create_table(engine, "sessions", "id BIGINT, n BIGINT, ok BOOLEAN", **{"strom.merge": "aggregate:product(n),bool_and(ok)"})
+    create_table(engine, "seen", "id BIGINT, n BIGINT, ok BOOLEAN")
+    with engine.start("INSERT INTO seen SELECT * FROM sessions") if isinstance(engine, Flink) else contextlib.nullcontext():
+        insert("(1, 2, false), (1, 3, true), (2, 5, true)", (1, 6, False), (2, 5, True))
+        engine.api.patch("/topics/sessions/configs", {"configs": {"strom.merge.expiry.ms": "1000"}})
+        copy_has()
+        engine.api.patch("/topics/sessions/configs", {"configs": {"strom.merge.expiry.ms": "86400000"}})
+        insert("(1, 7, true)", (1, 7, True))

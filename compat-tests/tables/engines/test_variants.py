@@ -4,6 +4,7 @@ import json
 
 import build
 import pytest
+import strom
 from lib.records import create, stored, write
 from lib.tables import change
 
@@ -51,6 +52,19 @@ def test_a_variant_column_is_created_written_updated_and_read(engine):
     engine.batch(f"INSERT INTO events SELECT 9, payload, {'ARRAY[payload]' if isinstance(engine, Flink) else 'ARRAY(payload)'} FROM events WHERE id = 0")
     assert engine.batch("SELECT more FROM events WHERE id = 9") == [[['{"new":1}']]]
     assert "Use the format avro" in failure(create_table, engine, "texts", "id BIGINT, payload VARIANT", format="json")
+
+
+def test_python_and_the_engine_read_each_other_s_variants(engine):
+    if not has_variants(engine):
+        return print("This version has no Variant.")
+    create_table(engine, "shared", "id BIGINT, payload VARIANT")
+    insert_documents(engine, "shared")
+    url, login = f"http://{engine.api.broker.admin}", {"headers": engine.api.headers}
+    rows = strom.sql(url, "SELECT id, payload FROM shared", **login).to_pylist()
+    assert {row["id"]: json.loads(row["payload"]) for row in rows} == dict(enumerate(DOCUMENTS))
+    written = dict(enumerate([*DOCUMENTS, {"small": 0.001, "money": -12345678901.25, "large": 10**30}]))
+    strom.write(url, "shared", [{"id": id, "payload": each} for id, each in written.items()], **login)
+    assert documents(engine, "SELECT * FROM shared") == written
 
 
 def test_a_variant_can_be_left_out_by_declaring_the_other_columns(engine):
