@@ -50,6 +50,9 @@ package struct TopicFormats {
     /// Whether a record replaces the row of its key.
     package var isKeyed: Bool { TopicConfiguration(overrides: settings).isKeyed }
 
+    /// Whether compaction removes the older records of a key.
+    package var isCompacted: Bool { TopicConfiguration(overrides: settings).isCompacted }
+
     /// The text of the one form in which the table takes keys; nil if it takes any.
     package var keyForm: String? { TopicDefinition(settings).checkedKeyForm }
 

@@ -19,6 +19,8 @@ struct ErasedRecords {
     private let leaders: TopicLeaders
     private let lake: LakeClient
     let isKeyed: Bool
+    /// Whether compaction will remove the records before a tombstone.
+    let awaitsCompaction: Bool
     private let runs: OffsetRuns
     /// With those whose rows stay, because only other bytes of them match.
     private(set) var count: Int64 = 0
@@ -29,14 +31,16 @@ struct ErasedRecords {
 
     /// Has the leaders search the topic's log.
     init(
-        of deletion: AskLakeRequest.Deletion, in leaders: TopicLeaders, isKeyed: Bool,
+        of deletion: AskLakeRequest.Deletion, in leaders: TopicLeaders, isUpsert: Bool,
         _ lake: LakeClient
     )
         throws
     {
         self.leaders = leaders
         self.lake = lake
-        self.isKeyed = isKeyed
+        let formats: TopicFormats = try TopicFormats(of: leaders.name, by: leaders.client)
+        isKeyed = isUpsert || formats.isKeyed
+        awaitsCompaction = isKeyed && (formats.isCompacted || formats.isRefused)
         let versions: [LogVersion] = leaders.versions
         var layers: [OffsetRuns.Layer] = []
         for (partition, log) in try zip(leaders.partitions, leaders.stableRanges()) {
@@ -116,7 +120,7 @@ struct ErasedRecords {
         let name: String = leaders.name
         let fact: String =
             "consumers of \(name) can still read \(Count.of(Int(count), "matching record"))"
-        guard !isKeyed else {
+        guard !awaitsCompaction else {
             let command: String = commandLine(
                 "config set --topic", name, "max.compaction.lag.ms=3600000")
             return "\(fact) until compaction, which `\(command)` brings within about an hour"

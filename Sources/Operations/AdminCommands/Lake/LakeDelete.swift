@@ -9,7 +9,6 @@ import Filtering
 import KafkaClient
 import KafkaMessages
 import KafkaProtocol
-import RecordText
 import ServiceMessages
 import Syscalls
 import Telemetry
@@ -143,10 +142,9 @@ struct LakeDelete: ParsableCommand {
                         + "repeat the command after `strom cluster upgrade`")
                 return nil
             }
-            let isKeyed: Bool =
-                try status.mode == "upsert" || TopicFormats(of: status.topic, by: client).isKeyed
             records = try ErasedRecords(
-                of: deletion, in: TopicLeaders(of: status.topic, by: client), isKeyed: isKeyed, lake
+                of: deletion, in: TopicLeaders(of: status.topic, by: client),
+                isUpsert: status.mode == "upsert", lake
             )
             if !dryRun.isOn { try records?.hide() }
         } catch {
@@ -154,7 +152,7 @@ struct LakeDelete: ParsableCommand {
                 (error as? ClientError)?.message ?? (error as? Failure)?.sentence ?? "\(error)"
             problems.append("readers of rows may still get the rows from its topic: \(reason)")
             // Compaction removes no record that lacks a tombstone.
-            if records?.isKeyed == true { return nil }
+            if records?.awaitsCompaction == true { return nil }
         }
         return records
     }

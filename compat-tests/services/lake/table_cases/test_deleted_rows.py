@@ -112,6 +112,14 @@ def test_an_erasure_deletes_the_keys_of_a_topic_with_an_append_table(broker, set
     assert catalog(broker).load_table("strom.t").scan().to_arrow()["n"].to_pylist() == [2]
 
 
+def test_an_erasure_names_what_removes_the_records_of_a_key_without_compaction(broker):
+    made(broker, [(2, 1), (1, 2), (2, 3)], "strom.lake=delta", "strom.lake.mode=upsert", "cleanup.policy=delete", key=("--primary-key", "n"))
+    for line in re.findall("`strom (.*?)`", erase(broker)):
+        commands.strom(*shlex.split(line))
+    assert "can still read" not in erase(broker)
+    all_have(broker, [(2, 1), (2, 3)])
+
+
 def test_an_erasure_does_not_promise_compaction_without_a_tombstone(broker):
     made(broker, [(1, 1)], "strom.lake=iceberg", "strom.deletes=refuse", key=("--primary-key", "n"))
     told = commands.said(broker, "lake", "delete", "t", "--where", ONE, succeeds=False)
