@@ -34,6 +34,8 @@ struct RowSearch {
         init(of table: OpenTable) { (query, columns) = (table.query, table.columns) }
 
         var byteCount: Int { partitions.values.reduce(4096) { $0 + 64 + 16 * $1.runs.count } }
+        /// It grows while the search gets on.
+        var position: Int64 { partitions.values.reduce(0) { $0 &+ $1.next.rawValue } }
     }
 
     /// The matches in the offsets of one partition below `next`.
@@ -175,7 +177,13 @@ struct RowSearch {
                 known.flatMap { $0.query == table.query && $0.columns == table.columns ? $0 : nil }
                 ?? Progress(of: table)
             known = progress
-            return try body(progress)
+            let before: Int64 = progress.position
+            do { return try body(progress) } catch ClientError.refused(
+                .throttlingQuotaExceeded, _, _) where progress.position != before
+            {
+                // Clients give up on a quota after their timeout, but not on a search that gets on.
+                throw unfinished(table)
+            }
         }
         guard let result else { throw unfinished(table) }
         return result

@@ -2,6 +2,7 @@
 
 import base64
 import json
+import os
 import signal
 from concurrent.futures import ThreadPoolExecutor
 
@@ -183,6 +184,14 @@ def test_scattered_rows_are_deleted_up_to_a_limit(api):
     assert "too many places" in deleted("odd = true")
     assert deleted("odd = true and n < 180000") == 90_000 and len(read(api, "mixed", "n")) == 110_000
     assert deleted("n < 199998") == 109_998 and tuples(read(api, "mixed", "n")) == [(199_998,), (199_999,)]
+
+
+@pytest.mark.release
+def test_a_search_that_a_quota_slows_down_outlasts_the_timeout():
+    with served(*FEW) as api:
+        Topic(api, "t", {"n": "long", "text": "string"}).write({"n": n, "text": os.urandom(5000).hex()} for n in range(2000))
+        strom(api.broker, "quota", "set", "--default-user", "consumer_byte_rate=400000")
+        assert strom(api.broker, "table", "delete", "t", "--where", "n = 1", "--timeout", "10s", seconds=120) == "t: 1 row deleted\n"
 
 
 def test_records_that_get_the_offsets_of_deleted_ones_are_rows():

@@ -40,12 +40,14 @@ struct TableApi {
     func path(_ rest: String = "") -> String { "/topics/\(topic.percentEncoded)\(rest)" }
 
     /// Returns the body of an answer; it asks again while the broker is busy, which means that it has done nothing.
+    ///
+    /// The time does not count while the broker gets on with a search for rows to delete.
     func bytes(
         _ method: String, _ path: String, query: [(String, String)] = [], body: [UInt8]? = nil,
         headers: [(name: String, value: String)] = []
     ) throws -> [UInt8] {
         let parameters: String = query.map { "\($0)=\($1.percentEncoded)" }.joined(separator: "&")
-        let deadline: Instant = Instant.now().advanced(byMilliseconds: timeoutMs)
+        var deadline: Instant = Instant.now().advanced(byMilliseconds: timeoutMs)
         while true {
             let reply: HttpReply
             do throws(RegistryError) {
@@ -57,6 +59,9 @@ struct TableApi {
                 throw Failure("the broker at \(address) does not answer: \(reason)")
             }
             guard reply.status >= 300 else { return reply.body }
+            if reply.status == 503, reply.errorBody.contains("is being searched") {
+                deadline = Instant.now().advanced(byMilliseconds: timeoutMs)
+            }
             guard [429, 503].contains(reply.status), Instant.now() < deadline else {
                 throw refusal(in: reply)
             }

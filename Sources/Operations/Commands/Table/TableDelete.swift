@@ -65,14 +65,6 @@ extension TableApi {
         let body: JSON = .object(
             [("filter", .string(filter)), ("dryRun", .bool(isDryRun))]
                 + (transaction.map { [("transaction", .string($0))] } ?? []))
-        while true {
-            do {
-                return try json("POST", path("/deletions"), query: query, body: body)
-            } catch let refusal as Refusal
-                where refusal.status == 503 && refusal.failure.sentence.hasSuffix("being searched")
-            {
-                // Each call has searched a further part, so no timeout applies.
-            }
-        }
+        return try json("POST", path("/deletions"), query: query, body: body)
     }
 }
