@@ -77,7 +77,7 @@ struct MirrorOptions: ParsableArguments {
     /// The file of `--from-config` for a suggested command.
     var fromConfigWord: String? { fromConfig?.shellWord(orVariable: "FROM_CONFIG") }
 
-    /// Amazon MSK checks its health with these topics. Nobody can stop their producers, as a finish demands.
+    /// The topics with which Amazon MSK checks its health; nobody can stop their producers, as a finish demands.
     private static let canaries: Set<String> = ["__amazon_msk_canary", "__amazon_msk_canary_state"]
 
     /// Whether a topic is to be copied.
