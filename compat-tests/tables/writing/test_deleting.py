@@ -188,9 +188,10 @@ def test_scattered_rows_are_deleted_up_to_a_limit(api):
 
 @pytest.mark.release
 def test_a_search_that_a_quota_slows_down_outlasts_the_timeout():
-    with served(*FEW) as api:
-        Topic(api, "t", {"n": "long", "text": "string"}).write({"n": n, "text": os.urandom(5000).hex()} for n in range(2000))
-        strom(api.broker, "quota", "set", "--default-user", "consumer_byte_rate=400000")
+    """No pause is much longer than the quota's windows together."""
+    with served(*FEW, "quota.window.num=4") as api:
+        Topic(api, "t", {"n": "long", "text": "string"}).write({"n": n, "text": os.urandom(5000).hex()} for n in range(700))
+        strom(api.broker, "quota", "set", "--default-user", "consumer_byte_rate=250000")
         assert strom(api.broker, "table", "delete", "t", "--where", "n = 1", "--timeout", "10s", seconds=120) == "t: 1 row deleted\n"
 
 
