@@ -163,14 +163,14 @@ def test_the_markers_and_records_of_aborted_transactions_are_pruned_too(api):
 
 
 @pytest.mark.parametrize("cause", ["erasure", "retention"])
-def test_a_record_is_found_although_the_lake_table_has_lost_its_row(api, cause):
+def test_a_record_whose_row_the_lake_table_has_lost_is_found_unless_it_was_erased(api, cause):
     topic = by_days(api, cause)
     if cause == "erasure":
         strom(api.broker, "lake", "delete", cause, "--where", "day = 0")
     else:
         topic.configure({"strom.lake.retention.ms": str((2 * DAYS - 3) * DAY_MS)})
         until(lambda: strom(api.broker, "lake", "flush", cause) and status(api.broker, cause)["rows"] < DAYS * EACH, "retention", 60, pause=0.2)
-    assert compare(api, cause, "day = 0") == (EACH, 0)
+    assert compare(api, cause, "day = 0") == (0 if cause == "erasure" else EACH, 0)
 
 
 def test_a_widened_column_prunes_once_its_files_are_rewritten(api):
