@@ -12,6 +12,7 @@ from confluent_kafka.admin import AdminClient, AlterConfigOpType, ConfigEntry, C
 from lib.api import SERVED, Api
 from lib.cluster import Cluster, until
 from lib.commands import run, said, strom
+from lib.lake import catalog
 from lib.losses import cut_power
 from lib.records import served, write
 from lib.rows import Topic, read, tuples
@@ -235,6 +236,18 @@ def test_a_replacement_whose_broker_is_killed_ends_as_its_transaction_does(end):
         assert "during the read" in early.stderr or early.stdout.split()[1:] == (["1", "2", "3"] if end == "abort" else ["3", "4"])
         until(lambda: api.send("POST", "/topics/t/deletions", {"filter": TWO, "dryRun": True})[0] == 200, "the end of the replacement")
         assert rows(api, "t") == (old if end == "abort" else day(1, 4) + day(2, 3))
+
+
+@pytest.mark.parametrize("commits", [True, False])
+def test_a_flush_has_all_rows_right_after_the_end_of_such_a_replacement(commits):
+    with served(*FEW) as api:
+        load(api, "t", old := day(1, 1, 2) + day(2, 3), "--partitions", "1", "--config", "strom.lake=iceberg")
+        table = catalog(api.broker).load_table("live.t")
+        leave_pending(api, transaction := imported(api, "t", day(1, 4)))
+        load(api, "t", day(3, 5))
+        api.post("/imports/end", {"transaction": transaction, "commit": commits})
+        found = sorted((str(day), n) for day, n in tuples(table.refresh().scan(selected_fields=("day", "n")).to_arrow()))
+        assert found == (day(1, 4) + day(2, 3) if commits else old) + day(3, 5)
 
 
 @pytest.mark.release

@@ -23,6 +23,8 @@ extension TableSync {
     }
 
     /// Ends the goals before the new rows of a replacement that this sync cannot bring in whole.
+    ///
+    /// The table then lacks stable records, so a flush must try again.
     func holdBackReplacement(from draft: TableDraft) {
         var held: [OffsetRuns.Layer] = deleted.pending?.firstRecords.layers ?? []
         if lacksDeletions(draft),
@@ -32,10 +34,12 @@ extension TableSync {
             held += deleted.lastNewRows.layers
         }
         for layer in held {
-            guard let index = goals.firstIndex(where: { $0.index == layer.partition }) else {
-                continue
-            }
-            goals[index].endOffset = min(goals[index].endOffset, layer.offsets.ranges[0].lowerBound)
+            let first: Int64 = layer.offsets.ranges[0].lowerBound
+            guard let index = goals.firstIndex(where: { $0.index == layer.partition }),
+                first < goals[index].endOffset
+            else { continue }
+            goals[index].endOffset = first
+            if isUrgent { note(.transient("a replacement of rows has not ended")) }
         }
     }
 
