@@ -187,7 +187,7 @@ class Table:
         old = self.columns[name]
         if name == "id":
             return Refusal("a change of the key", "key")
-        if not (self.is_json or kind.holds(old)):
+        if not kind.holds(old) and (not self.is_json or name == USED and "strom.merge" in self.uses):
             return Refusal("a narrower type", name)
         if refusal := self.refuses_widening(name, kind) if kind.holds(old) or name == USED else None:
             return refusal._replace(words="")
