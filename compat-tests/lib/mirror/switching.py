@@ -106,3 +106,7 @@ def switch(primary, standby, *options: str, code: int = 0):
     """The report of a switch, or its complaint if it must end with another `code` than 0."""
     told: str = commands.strom(standby, "mirror", "switch", "--from", primary.bootstrap, "--json", *options, code=code, seconds=180)
     return told if code else json.loads(told)
+
+
+def has_members(cluster, group: str) -> bool:
+    return bool(json.loads(commands.strom(cluster, "group", "describe", group, "--json"))["members"])

@@ -13,7 +13,7 @@ from lib.keyed import send
 from lib.members import share_member
 from lib.mirror.rights import PROTECTED, admin, mirror, protected_source
 from lib.mirror.steps import catch_up, copy, edges, mirroring, write
-from lib.mirror.switching import interrupted, killed_after, switch
+from lib.mirror.switching import has_members, interrupted, killed_after, switch
 from lib.prepared import begin
 from lib.records import create, register, served
 from lib.strom import Broker
@@ -99,6 +99,8 @@ def test_a_consumer_that_is_left_behind_loses_its_partitions(api, standby, proto
         switch(api.broker, standby)
         until(lambda: poll() or codes, "an error", 30)
         assert codes[0] in (KafkaError.POLICY_VIOLATION, KafkaError._FATAL)
+        # A member would keep the mirror from committing the group's offsets.
+        assert not has_members(api.broker, "left")
         write(standby.bootstrap, 1)
         catch_up(standby.bootstrap, api.broker.bootstrap)
         assert not (record := consumer.poll(1)) or record.error()

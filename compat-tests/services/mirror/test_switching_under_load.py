@@ -9,7 +9,7 @@ from confluent_kafka.admin import AdminClient
 from lib.cluster import until
 from lib.commands import run, strom
 from lib.mirror.steps import catch_up, mirroring
-from lib.mirror.switching import STEPS, interrupted, switch
+from lib.mirror.switching import STEPS, has_members, interrupted, switch
 
 from .load import PARTITIONS, Load, committed
 
@@ -72,6 +72,7 @@ def drill(primary, standby, fault, steps):
             load.move(primary)
             heal(primary)
             heal(standby)
+            until(lambda old=standby: not has_members(old, "pipeline"), "the members that have left", 60)
         load.finish(primary)
     catch_up(primary.bootstrap, standby.bootstrap)
     written, output = committed(primary, "in"), committed(primary, "out")

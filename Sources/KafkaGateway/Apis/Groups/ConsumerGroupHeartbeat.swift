@@ -24,7 +24,8 @@ package enum ConsumerGroupHeartbeat: Api {
             }
             let partition = try context.groups(of: request.groupId)
             if request.memberEpoch >= 0 {
-                try context.checkClosure(ofGroup: request.groupId, in: partition)
+                try context.checkClosure(
+                    ofMember: request.memberId, of: request.groupId, in: partition)
             }
             let outcome = try partition.heartbeat(
                 heartbeat(request, context), of: request.groupId,

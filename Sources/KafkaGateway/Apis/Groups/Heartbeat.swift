@@ -16,7 +16,7 @@ package enum Heartbeat: Api {
         var response = HeartbeatResponse()
         do throws(GroupError) {
             let partition: OffsetsPartition = try context.namedGroup(request.groupId)
-            try context.checkClosure(ofGroup: request.groupId, in: partition)
+            try context.checkClosure(ofMember: request.memberId, of: request.groupId, in: partition)
             try partition.heartbeat(
                 memberID: request.memberId, instanceID: request.groupInstanceId,
                 generation: request.generationId, of: request.groupId, now: context.loop.now)

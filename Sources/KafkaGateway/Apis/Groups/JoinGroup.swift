@@ -22,7 +22,7 @@ package enum JoinGroup: Api {
         context.connection.facts.note(group: request.groupId)
         do throws(GroupError) {
             let partition = try context.namedGroup(request.groupId)
-            try context.checkClosure(ofGroup: request.groupId, in: partition)
+            try context.checkClosure(ofMember: request.memberId, of: request.groupId, in: partition)
             let reply = try partition.join(
                 joining(request, context), to: request.groupId, topics: context.topicDirectory,
                 now: context.loop.now, wallTime: context.loop.wallTime)

@@ -20,16 +20,26 @@ extension RequestContext {
             ? .notAvailable : .explained(.policyViolation, closure.sentence)
     }
 
-    /// Refuses the members of a group that has offsets in topics which another cluster has taken over.
+    /// Refuses and removes a member of a group that has offsets in topics which another cluster has taken over.
     ///
-    /// Clients only log a failed automatic commit, so they would process the records that their successors get too.
-    func checkClosure(ofGroup id: String, in partition: OffsetsPartition) throws(GroupError) {
+    /// Clients only log a failed automatic commit, so they would process the records that their successors get too. A
+    /// refused one never leaves, and would keep the mirror from committing the group's offsets until its session ends.
+    func checkClosure(ofMember member: String, of id: String, in partition: OffsetsPartition)
+        throws(GroupError)
+    {
         guard image.closure?.holdsTransactions == false else { return }
         let topics: [String] = try partition.committed(
             by: id, memberID: nil, memberEpoch: -1, of: nil
         )
         .value.map(\.partition.topic)
-        try checkClosure(ofGroupsIn: topics.lazy.compactMap { image.topics[$0]?.id })
+        do {
+            try checkClosure(ofGroupsIn: topics.lazy.compactMap { image.topics[$0]?.id })
+        } catch {
+            _ = try? partition.leave(
+                [(member, nil, nil)], of: id, topics: topicDirectory, now: loop.now,
+                wallTime: loop.wallTime)
+            throw error
+        }
     }
 
     /// Returns the partition of `__consumer_offsets` that holds a group; throws unless this broker coordinates it.

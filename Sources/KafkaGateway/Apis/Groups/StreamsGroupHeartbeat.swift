@@ -24,7 +24,8 @@ package enum StreamsGroupHeartbeat: Api {
             try request.check()
             let partition = try context.groups(of: request.groupId)
             if request.memberEpoch >= 0 {
-                try context.checkClosure(ofGroup: request.groupId, in: partition)
+                try context.checkClosure(
+                    ofMember: request.memberId, of: request.groupId, in: partition)
             }
             let own = context.image.overrides(
                 ofGroup: request.groupId, within: context.loop.configuration)
