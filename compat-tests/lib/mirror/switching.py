@@ -109,4 +109,4 @@ def switch(primary, standby, *options: str, code: int = 0):
 
 
 def has_members(cluster, group: str) -> bool:
-    return bool(json.loads(commands.strom(cluster, "group", "describe", group, "--json"))["members"])
+    return bool(json.loads(commands.strom(cluster, "group", "describe", group, "--json"))[0]["members"])
