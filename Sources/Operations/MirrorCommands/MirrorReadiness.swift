@@ -153,14 +153,14 @@ struct MirrorReadiness {
             try MirrorSide.old.checkMissing(name, in: source)
             throw Failure(
                 "the other cluster has no topic \(name)",
-                advice: "Check the name. --force opens a copy whose original is gone.")
+                advice: "Check the name. `finish --force` opens a copy whose original is gone.")
         }
         if let name = copies.first(where: { originals[$0] == nil }) {
             try MirrorSide.old.checkMissing(name, in: source)
             throw Failure(
                 "the other cluster has no topic \(name)",
                 advice: "If it is copied from a third cluster, add --exclude \(name). "
-                    + "If its original is gone, name only it, and add --force.")
+                    + "If its original is gone, name only it in `finish --force`.")
         }
         for (name, topic) in originals.sorted(by: { $0.key < $1.key })
         where !topic.isInternal && mirror.includes(name) {
@@ -208,7 +208,9 @@ struct MirrorReadiness {
                     ends[partition] == nil
                         ? "partition \(partition) has no leader in the other cluster"
                         : "the copy of \(partition) is longer than the original: it ends at \(copy), not \(end)",
-                    advice: "Check the topic in both clusters. --force opens the copy as it is.")
+                    advice:
+                        "Check the topic in both clusters. `finish --force` opens the copy as it is."
+                )
             }
             isBehind = isBehind || copy < end
             missing += max(copy, min(starts[partition]?.offset ?? copy, end)).distance(to: end)

@@ -13,6 +13,7 @@ final class MirroredCluster {
     private let source: KafkaClient
     private let target: KafkaClient
     private let overview: MirrorOverview
+    private var fed: FedCopies
     private var topics: MirroredTopics
     private let protections: MirroredProtections
     private let groups: MirroredGroups
@@ -47,6 +48,7 @@ final class MirroredCluster {
         self.source = source
         self.target = target
         self.overview = overview
+        fed = FedCopies(target: target)
         topics = MirroredTopics(from: source, to: target, deletionDelayMs: overview.deletionDelayMs)
         deletions = MirroredDeletions(from: source, to: target)
         protections = MirroredProtections(source: source, target: target)
@@ -80,11 +82,12 @@ final class MirroredCluster {
     func update(afresh: Bool = false) throws {
         if afresh { pending = nil }
         began = (.now(), pending == nil ? .now() : began.checkpoint)
-        try source.checkIsNoStandby(of: target)
         let time: Timestamp = .now()
         findings.source = .init(id: try source.clusterID(), address: options.from)
         let standby: StandbyState = try StandbyState(target)
-        try standby.checkNoFailover(from: source, id: findings.source.id, options)
+        try source.checkIsNoStandby(of: target)
+        try standby.checkNoFailover(from: source, id: findings.source.id, options, fed: fed.names)
+        fed.names = standby.copies.keys.filter(options.includes)
         storesEntries = standby.storesEntries
         if !storesEntries {
             let reason: String = standby.refusal?.message ?? "that needs `strom cluster upgrade`"
@@ -92,21 +95,22 @@ final class MirroredCluster {
                 "no checkpoint is stored, and no removal of an ACL or a quota is copied: \(reason)")
         }
         // The ACLs come first, so that no copy is ever without them.
-        exposure = protections.copyAcls(from: findings.source.id, standby)
+        exposure = protections.copyAcls(from: findings.source.id, standby, fed)
         exposure.general += otherGaps
         let hidden: [String] = try options.hiddenTopics(in: source)
         // The positions come before the topics, so that the checkpoint waits for every topic that has their output.
         let positions: MirroredGroups.Positions? = pending == nil ? groups.read() : nil
         let copies: [MirrorOverview.Topic] = try topics.update(
-            options, standby, from: findings.source, notify
+            options, standby, fed, from: findings.source, notify
         ) { [exposure] name, isFirst in
             // A mirror that has begun would only miss more if it refused new topics for hidden ones.
             exposure.gaps(of: [name]) + (isFirst ? hidden : [])
         }
+        fed.names = copies.map(\.name)
         refusals = exposure.gaps(of: copies.map(\.name) + topics.refused) + hidden + topics.outdated
         overview.gap = options.acceptGaps ? "" : risks.joined(separator: "; ")
         overview.copy(copies, leavingOut: topics.leftOut.count)
-        quotaGaps = protections.copyQuotas(from: findings.source.id, standby)
+        quotaGaps = protections.copyQuotas(from: findings.source.id, standby, fed)
         if let positions {
             if findings.previous == nil { groupGaps = positions.gaps }
             deletions.read(copies.map(\.name))
@@ -126,6 +130,7 @@ final class MirroredCluster {
             return false
         }
         guard let checkpoint = pending.take() else { return true }
+        try fed.checkAreClosed()
         groupGaps = groups.write(checkpoint.positions)
         deletionGaps = deletions.write()
         wasInterrupted = !checkpoint.isWhole || groupGaps.isInterrupted

@@ -39,13 +39,14 @@ struct MirroredProtections {
     private static func failureKey(_ id: String) -> String { "permissions/\(id)" }
 
     /// Makes the ACLs follow those of the cluster `id`, and returns where they are more open all the same.
-    func copyAcls(from id: String, _ standby: StandbyState) -> Exposure {
+    func copyAcls(from id: String, _ standby: StandbyState, _ fed: FedCopies) -> Exposure {
         var exposure: Exposure = Exposure()
         var known: CopyOrigins = CopyOrigins("acl", of: id, in: standby.entries)
         var gaps: MirrorGaps = MirrorGaps()
         gaps.add(or: "ACLs are not copied") { () throws(ClientError) in
             guard let originals = try acls(of: source, .old) else { return MirrorGaps() }
             let difference: AclDifference = try compare(originals, of: id, known, standby)
+            try fed.checkAreClosed()
             exposure.extra = difference.extra.filter { $0.decides(about: .read) }
             exposure.revoked = difference.unremoved.map(\.sentence)
             exposure.doubts = difference.denying.map {
@@ -84,13 +85,15 @@ struct MirroredProtections {
     }
 
     /// Makes the quotas follow those of the cluster `id`.
-    func copyQuotas(from id: String, _ standby: StandbyState) -> MirrorGaps {
+    func copyQuotas(from id: String, _ standby: StandbyState, _ fed: FedCopies) -> MirrorGaps {
         var gaps: MirrorGaps = MirrorGaps()
         var known: CopyOrigins = CopyOrigins("quota", of: id, in: standby.entries)
         gaps.add(or: "quotas are not copied") { () throws(ClientError) in
-            try MirroredQuotas(source: source, target: target, hadAny: !known.isEmpty).follow(known)
-            {
-                origins throws(ClientError) in try store(known.replace(by: origins), standby)
+            let quotas: MirroredQuotas = try MirroredQuotas(
+                source: source, target: target, hadAny: !known.isEmpty)
+            try fed.checkAreClosed()
+            return try quotas.follow(known) { origins throws(ClientError) in
+                try store(known.replace(by: origins), standby)
             }
         }
         return gaps

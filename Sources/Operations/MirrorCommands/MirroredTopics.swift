@@ -68,21 +68,23 @@ struct MirroredTopics {
     ///
     /// `risks` names the gaps that a new copy would have, and is told whether no other copy exists.
     mutating func update(
-        _ options: MirrorOptions, _ standby: StandbyState, from origin: MirrorCheckpoints.Source,
-        _ notify: (String) -> Void, risks: (_ topic: String, _ isFirst: Bool) -> [String]
+        _ options: MirrorOptions, _ standby: StandbyState, _ fed: FedCopies,
+        from origin: MirrorCheckpoints.Source, _ notify: (String) -> Void,
+        risks: (_ topic: String, _ isFirst: Bool) -> [String]
     ) throws(ClientError) -> [MirrorOverview.Topic] {
         // An update that fails halfway leaves the findings of the one before.
         var next: MirroredTopics = self
         defer { followed = next.followed }
         let copies: [MirrorOverview.Topic] = try next.compare(
-            options, standby, origin, notify, risks)
+            options, standby, fed, origin, notify, risks)
         self = next
         return copies
     }
 
     private mutating func compare(
-        _ options: MirrorOptions, _ standby: StandbyState, _ origin: MirrorCheckpoints.Source,
-        _ notify: (String) -> Void, _ risks: (String, Bool) -> [String]
+        _ options: MirrorOptions, _ standby: StandbyState, _ fed: FedCopies,
+        _ origin: MirrorCheckpoints.Source, _ notify: (String) -> Void,
+        _ risks: (String, Bool) -> [String]
     ) throws(ClientError) -> [MirrorOverview.Topic] {
         var present = standby.topics
         let listed: [String: MetadataResponse.Topics] = try source.topicsByName()
@@ -94,6 +96,7 @@ struct MirroredTopics {
         }
         .sorted { $0.key < $1.key }.map(\.value)
         let settings: FollowedSettings.Reading = try followed.read(chosen, options, standby)
+        try fed.checkAreClosed()
         let isFirst: Bool = !chosen.contains { present[$0.name ?? ""] != nil }
         var copies: [MirrorOverview.Topic] = []
         for topic in chosen {

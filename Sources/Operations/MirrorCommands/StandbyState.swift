@@ -61,15 +61,21 @@ struct StandbyState {
 
     /// Throws if a failover has opened the topics of a mirror, which has no other copies to feed.
     ///
-    /// That mirror would bring back the topics, ACLs and quotas that have been removed since.
-    func checkNoFailover(from source: KafkaClient, id: String, _ options: MirrorOptions) throws {
-        guard entries[Self.failoverKey(id)] != nil else { return }
+    /// That mirror would bring back the topics, ACLs and quotas that have been removed since. A run that has `fed`
+    /// copies needs no entry to see that, so any finish ends it.
+    func checkNoFailover(
+        from source: KafkaClient, id: String, _ options: MirrorOptions, fed: [String]
+    ) throws {
+        guard
+            entries[Self.failoverKey(id)] != nil
+                || fed.contains(where: { configs.found[$0] != nil && copies[$0] == nil })
+        else { return }
         let shared: [String] = try source.topicsByName().keys.filter {
             options.includes($0) && topics[$0] != nil && entry(of: $0)?.lacksOriginal != true
         }
         guard let name = shared.min(), shared.allSatisfy({ copies[$0] == nil }) else { return }
         throw Failure(
-            "the cluster of --bootstrap has opened topic \(name) in a failover, so this mirror has ended",
+            "the cluster of --bootstrap has opened topic \(name), so this mirror has ended",
             advice: "strom mirror reuse makes the old primary the standby. "
                 + "To copy other topics, name them. After a drill, delete the opened topics.")
     }

@@ -4,7 +4,7 @@ import queue
 import re
 import socket
 import time
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 
 from lib.api import Api
@@ -15,11 +15,15 @@ from lib.strom import Broker
 
 
 class Link(Proxy):
-    """Passes bytes on after half a round trip. Once it is cut it drops them, and keeps its connections."""
+    """Passes bytes on after half a round trip. Once it is cut it drops them, and keeps its connections.
+
+    The bytes also wait until `before_passing` has returned for them.
+    """
 
     def __init__(self, port: int, round_trip_ms: float):
         self.delay: float = round_trip_ms / 2000
         self.is_cut: bool = False
+        self.before_passing: Callable[[bytes], None] = lambda _: None
         super().__init__(("127.0.0.1", 0), lambda: ("127.0.0.1", port))
         self.bootstrap: str = f"127.0.0.1:{self.listener.getsockname()[1]}"
 
@@ -37,6 +41,7 @@ class Link(Proxy):
         with suppress(OSError):
             while (part := parts.get())[1]:
                 time.sleep(max(0, part[0] - time.monotonic()))
+                self.before_passing(part[1])
                 if not self.is_cut:
                     sink.sendall(part[1])
         hang_up(sink)

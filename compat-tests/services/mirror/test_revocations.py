@@ -4,10 +4,12 @@ import json
 import re
 import shlex
 import signal
+import threading
 
 import pytest
 from lib.cluster import until
 from lib.commands import run, strom
+from lib.mirror.regions import distant_primary
 from lib.mirror.steps import copy, edges, mirroring, setting, write
 from lib.records import register, served
 
@@ -120,6 +122,37 @@ def test_a_mirror_that_was_not_stopped_brings_nothing_back_after_a_failover(prim
     strom(standby, "topic", "delete", "t")
     for _ in range(2):
         copy(primary, standby)
+
+
+@pytest.mark.parametrize(("api", "options"), [
+    pytest.param(29, ["--force"], id="DescribeAcls"),
+    pytest.param(16, ["--force"], id="ListGroups", marks=pytest.mark.release),
+    pytest.param(48, [], id="DescribeClientQuotas-without-force"),
+])
+def test_a_mirror_that_waits_for_the_primary_during_a_finish_brings_nothing_back(standby, api, options):
+    waits, finished = threading.Event(), threading.Event()
+
+    def hold(data):
+        if data[4:6] == api.to_bytes(2):
+            waits.set()
+            finished.wait(120)
+
+    with distant_primary(0, *AUTHORIZER) as (primary, link):
+        write(primary.bootstrap, 1)
+        strom(primary, "acl", "add", *READING)
+        strom(primary, "quota", "set", "producer_byte_rate=9999", "--user", "contractor")
+        with mirroring(link.bootstrap, standby.bootstrap) as forgotten:
+            until(lambda: json.loads(forgotten.stdout.readline())["checkpointAgeMs"] is not None, "a checkpoint")
+            link.before_passing = hold
+            assert waits.wait(60)
+            strom(standby, "mirror", "finish", "--from", primary.bootstrap, *options)
+            strom(standby, "acl", "delete", *READING)
+            strom(standby, "quota", "delete", "producer_byte_rate", "--user", "contractor")
+            strom(primary, "topic", "create", "late")
+            finished.set()
+            assert "mirror has ended" in forgotten.communicate(timeout=60)[1]
+    assert "contractor" not in strom(standby, "acl", "list") + strom(standby, "quota", "list")
+    assert strom(standby, "topic", "list") == "t\n"
 
 
 def test_the_copy_of_a_deleted_topic_stays_closed_unless_it_is_named(source, target):

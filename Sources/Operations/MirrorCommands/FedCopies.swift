@@ -1,0 +1,20 @@
+import KafkaClient
+import KafkaProtocol
+
+/// The copies that one run of a mirror feeds.
+///
+/// An update reads both clusters, and then writes what differs. In between it may wait for a lost primary, while a failover
+/// opens the copies and an operator changes the new cluster. So each step asks between its reading and its writing whether
+/// the copies are still closed. If they are, nothing that it has read comes from after a failover.
+struct FedCopies {
+    let target: KafkaClient
+    var names: [String] = []
+
+    /// Throws an error that passes if one has been opened; the next update decides whether the mirror goes on.
+    func checkAreClosed() throws(ClientError) {
+        let marks: ConfigBatch = try ConfigBatch([MirrorMark.flag], of: names, in: target, .new)
+        guard let name = marks.found.filter({ MirrorMark($1) == nil }).keys.min() else { return }
+        throw .refused(
+            .inconsistentTopicId, subject: "topic \(name)", message: "it is no copy any more")
+    }
+}
