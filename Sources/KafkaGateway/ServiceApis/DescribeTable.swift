@@ -10,6 +10,8 @@ import LogEngine
 import Security
 
 /// DescribeTable (key 10070, Strom's own): what a reader of rows needs to know of a broker's replicas of a topic.
+///
+/// The request can name one partition. An older broker ignores that, and answers for all.
 enum DescribeTable: Api {
     static let key: ApiKey = .describeTable
     static let versions: ClosedRange<Int16> = 0...0
@@ -23,7 +25,11 @@ enum DescribeTable: Api {
         }
         var response: DescribeTableResponse = .init(
             apiUrl: broker.configuration.admin.advertisedURL)
-        response.partitions = broker.replicas.all(of: topic.id).map { replica in
+        let only: Int32? = request.onlyPartition < 0 ? nil : request.onlyPartition
+        let replicas: [Replica] =
+            only.map { [broker.replicas.replica(of: topic.id, $0)].compactMap { $0 } }
+            ?? broker.replicas.all(of: topic.id)
+        response.partitions = replicas.map { replica in
             var entry: DescribeTableResponse.Partitions = .init(
                 index: replica.partition.partition.rawValue,
                 compactedOffset: replica.compactedEnd.rawValue,
@@ -46,7 +52,7 @@ enum DescribeTable: Api {
         return context.waitForAnswer(DescribeTableResponse.self, within: 2 * IndexService.writesMs)
         {
             [response, core = broker.core] respond in
-            index.findWrites(of: topic, on: core) {
+            index.findWrites(of: topic, only: only, on: core) {
                 var answer: DescribeTableResponse = response.with(
                     $0, problem: $1, listsTransactions: listsTransactions)
                 // A replacement whose rows are among the writes was pending before.

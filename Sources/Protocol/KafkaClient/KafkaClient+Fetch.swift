@@ -39,7 +39,8 @@ extension KafkaClient {
     ) throws(ClientError) -> FetchedRecords {
         try withLeader(of: index, topic: name) { broker, topic throws(ClientError) in
             var request = FetchRequest(
-                topic, index, from: offset, maxWaitMs: maxWaitMs, maxBytes: maxBytes, isolation,
+                name, topic.id, index, from: offset, maxWaitMs: maxWaitMs, maxBytes: maxBytes,
+                isolation,
                 knownPartitionCount)
             request.topics[0].partitions[0].currentLeaderEpoch = currentEpoch.rawValue
             request.passesOpenTransactions = !open.isEmpty
@@ -59,7 +60,8 @@ extension KafkaClient {
         try withLeader(of: index, topic: name) { broker, topic throws(ClientError) in
             try broker.post(
                 fetch: FetchRequest(
-                    topic, index, from: offset, maxWaitMs: maxWaitMs, maxBytes: maxBytes, isolation,
+                    name, topic.id, index, from: offset, maxWaitMs: maxWaitMs, maxBytes: maxBytes,
+                    isolation,
                     knownPartitionCount)
             )
         }
@@ -99,13 +101,13 @@ extension BrokerConnection {
 
 extension FetchRequest {
     fileprivate init(
-        _ topic: MetadataResponse.Topics, _ index: Int32, from offset: Offset, maxWaitMs: Int32,
+        _ topic: String, _ id: Uuid, _ index: Int32, from offset: Offset, maxWaitMs: Int32,
         maxBytes: Int32, _ isolation: IsolationLevel, _ knownPartitionCount: Int
     ) {
         let partition: Topics.Partitions = .init(
             partition: index, fetchOffset: offset.rawValue, partitionMaxBytes: maxBytes)
         let wanted: Topics = .init(
-            topic: topic.name ?? "", topicId: topic.topicId, partitions: [partition])
+            topic: topic, topicId: id, partitions: [partition])
         self.init()
         self.maxWaitMs = maxWaitMs
         minBytes = 1

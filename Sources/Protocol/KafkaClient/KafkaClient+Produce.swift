@@ -22,9 +22,9 @@ extension KafkaClient {
     ) throws(ClientError) -> Offset? {
         var request = request(name, [(index, batch.count)], acknowledged)
         return try withLeader(of: index, topic: name) { broker, topic throws(ClientError) in
-            request.topicData[0].topicId = topic.topicId
+            request.topicData[0].topicId = topic.id
             // Later versions name the topic by its id alone.
-            let newest: Int16 = topic.topicId.isZero ? 12 : .max
+            let newest: Int16 = topic.id.isZero ? 12 : .max
             guard acknowledged != .none else {
                 try broker.tell(request, splicing: batch.bytes, atMost: newest)
                 return nil
@@ -58,7 +58,7 @@ extension KafkaClient {
         let newest: Int16 = transactionalID == nil ? .max : 11
         let response = try withLeader(of: parts[0].partition, topic: name) {
             broker, topic throws(ClientError) in
-            request.topicData[0].topicId = topic.topicId
+            request.topicData[0].topicId = topic.id
             return try broker.ask(request, splicing: batches.bytes, atMost: newest)
         }
         var results: [Int32: Result<Offset?, ClientError>] = [:]

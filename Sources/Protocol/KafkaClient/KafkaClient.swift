@@ -25,6 +25,9 @@ package final class KafkaClient {
     private var connections: [BootstrapAddress: BrokerConnection] = [:]
     private var brokers: [Int32: BootstrapAddress] = [:]
     private var topics: [String: MetadataResponse.Topics] = [:]
+    private var layouts: [String: TopicLayout] = [:]
+    /// Gives a topic as the client's own broker has it; the cluster is asked if this or its result is nil.
+    package var ownLayout: ((_ topic: String) -> TopicLayout?)?
     /// The addresses where a broker has answered before.
     private var reached: Set<String> = []
     /// How often a connection to each address has failed.
@@ -77,6 +80,7 @@ package final class KafkaClient {
     package func forget() {
         brokers = [:]
         topics = [:]
+        layouts = [:]
         reached = []
         failures = [:]
         for (address, connection) in connections where connection.isClosed {
@@ -197,7 +201,9 @@ package final class KafkaClient {
                 host: broker.host, port: UInt16(clamping: broker.port))
         }
         for topic in response.topics where topic.errorCode == 0 {
-            if let name = topic.name { topics[name] = topic }
+            guard let name = topic.name else { continue }
+            topics[name] = topic
+            layouts[name] = nil
         }
         return response
     }
@@ -229,26 +235,47 @@ package final class KafkaClient {
         }
     }
 
+    /// The leaders of a topic's partitions; `fresh` asks again even if they are known.
+    package func layout(of name: String, fresh: Bool = false) throws(ClientError) -> TopicLayout {
+        if !fresh, let known = layouts[name] { return known }
+        var own: TopicLayout?
+        if let ownLayout, fresh || topics[name] == nil {
+            // This answer names the brokers that can be reached, and waits for a failover that is under way.
+            let live: [Int32] = try metadata(of: []).brokers.map(\.nodeId)
+            own = ownLayout(name)
+            if let leaders = own?.leaders {
+                own?.leaders = PartitionValues(count: leaders.count) {
+                    live.contains(leaders[$0]) ? leaders[$0] : -1
+                }
+                topics[name] = nil
+            }
+        }
+        let layout: TopicLayout =
+            if let own { own } else { TopicLayout(try topic(name, fresh: fresh)) }
+        layouts[name] = layout
+        return layout
+    }
+
     /// Calls `body` with the leader of a partition, and repeats it with new metadata after a retriable error.
     package func withLeader<Result: ~Copyable>(
         of partition: Int32, topic name: String,
-        _ body: (BrokerConnection, MetadataResponse.Topics) throws(ClientError) -> Result
+        _ body: (BrokerConnection, TopicLayout) throws(ClientError) -> Result
     ) throws(ClientError) -> Result {
         var isFresh = false
         return try retrying { () throws(ClientError) in
-            let topic = try topic(name, fresh: isFresh)
+            let topic = try layout(of: name, fresh: isFresh)
             isFresh = true
-            guard let found = topic.partitions.first(where: { $0.partitionIndex == partition })
-            else {
+            guard topic.leaders.indices.contains(Int(partition)) else {
                 throw .refused(
                     .invalidPartitions, subject: "partition \(partition) of \(name)",
-                    message: "the topic has \(topic.partitions.count) partitions")
+                    message: "the topic has \(topic.leaders.count) partitions")
             }
+            let leader: Int32 = topic.leaders[Int(partition)]
             // A leader that has just died may still be named, though it is no broker any more.
-            guard brokers[found.leaderId] != nil else {
+            guard brokers[leader] != nil else {
                 throw .noLeader(topic: name, partition: partition)
             }
-            return try using(.broker(found.leaderId)) { broker throws(ClientError) in
+            return try using(.broker(leader)) { broker throws(ClientError) in
                 try body(broker, topic)
             }
         }

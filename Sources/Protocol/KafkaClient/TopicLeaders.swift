@@ -15,9 +15,9 @@ package final class TopicLeaders {
     /// The hash of `strom.keys.partitioner`.
     package let declaredHash: KeyPartitioner?
     /// The leader's broker id for each partition; negative if there is no leader.
-    package private(set) var leaders: [Int32]
+    package private(set) var leaders: PartitionValues<Int32>
     /// The leader epoch and loss count of each partition, from the metadata.
-    package private(set) var versions: [LogVersion]
+    package private(set) var versions: PartitionValues<LogVersion>
     private var silent: [Int32: ClientError] = [:]
     private var waitsLeft: Int = 10
 
@@ -27,21 +27,20 @@ package final class TopicLeaders {
     private static let waitMs: Int = 50
 
     package init(of name: String, by client: KafkaClient) throws(ClientError) {
-        let topic = try client.topic(name, fresh: true)
+        let topic: TopicLayout = try client.layout(of: name, fresh: true)
         self.client = client
         self.name = name
-        id = topic.topicId
+        id = topic.id
         isRescaled = topic.isRescaled
-        declaredHash = KeyPartitioner(rawValue: topic.partitioner)
-        leaders = topic.partitions.map { _ in -1 }
-        versions = topic.partitions.map { _ in .unknown }
-        note(topic)
+        declaredHash = topic.declaredHash
+        leaders = topic.leaders
+        versions = topic.versions
     }
 
     /// The leaders that take a topic's records, which for a merged table are those of its input.
     package convenience init(forWritingTo name: String, by client: KafkaClient) throws(ClientError)
     {
-        try self.init(of: client.topic(name).writtenName, by: client)
+        try self.init(of: client.layout(of: name).writtenName, by: client)
     }
 
     package var partitions: Range<Int32> { 0..<Int32(leaders.count) }
@@ -53,7 +52,8 @@ package final class TopicLeaders {
 
     /// Any partition, and one with a leader if there is one.
     package func randomPartition() -> Int32 {
-        partitions.filter { leaders[Int($0)] >= 0 }.randomElement() ?? 0
+        if let any = partitions.randomElement(), leaders[Int(any)] >= 0 { return any }
+        return partitions.filter { leaders[Int($0)] >= 0 }.randomElement() ?? 0
     }
 
     /// Runs requests to the leader of a partition; none of them is repeated.
@@ -133,19 +133,14 @@ package final class TopicLeaders {
         guard waitsLeft > 0 else { return false }
         waitsLeft -= 1
         Thread.sleep(milliseconds: Self.waitMs)
-        guard let topic = try? client.topic(name, fresh: true), topic.topicId == id else {
+        guard let topic = try? client.layout(of: name, fresh: true), topic.id == id else {
             return false
         }
-        note(topic)
+        // The partitions stay those that the caller has planned for, and a broker that lags may lack some.
+        guard topic.leaders.count >= leaders.count else { return true }
+        leaders = PartitionValues(count: leaders.count) { topic.leaders[$0] }
+        versions = PartitionValues(count: versions.count) { topic.versions[$0] }
         return true
-    }
-
-    private func note(_ topic: MetadataResponse.Topics) {
-        for partition in topic.partitions where partitions.contains(partition.partitionIndex) {
-            leaders[Int(partition.partitionIndex)] = partition.leaderId
-            versions[Int(partition.partitionIndex)] = LogVersion(
-                epoch: LeaderEpoch(rawValue: partition.leaderEpoch), lossCount: partition.lossCount)
-        }
     }
 }
 

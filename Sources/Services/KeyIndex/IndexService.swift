@@ -20,7 +20,7 @@ package final class IndexService: Service {
     private let running: Lock<RunningIndex?> = Lock(nil)
     private let slowReads: Lock<SlowReads> = Lock(SlowReads())
 
-    /// How long ``findWrites(of:on:_:)`` waits for coordinators and markers.
+    /// How long ``findWrites(of:only:on:_:)`` waits for coordinators and markers.
     package static let writesMs: Int64 = 3000
     /// Up to so many keys are looked up on the caller's thread, which saves two changes of threads.
     private static let fewKeys: Int = 16
@@ -88,14 +88,16 @@ package final class IndexService: Service {
         index(on: broker).answer(request, done)
     }
 
-    /// Finds the acknowledged writes in the partitions that this broker leads, whether or not the topic has an index.
+    /// Finds the acknowledged writes in the partitions that this broker leads, or in one of them, with or without an index.
     ///
     /// `done` is called at most once, on any thread, and gets a reason if they are not known.
     package func findWrites(
-        of topic: TopicImage, on broker: BrokerCore,
+        of topic: TopicImage, only partition: Int32?, on broker: BrokerCore,
         _ done: @escaping @Sendable ([Int32: WrittenRecords], String?) -> Void
     ) {
-        let led: [Int32: WrittenRecords] = (0..<Int32(topic.partitions.count)).reduce(into: [:]) {
+        let all: Range<Int32> = 0..<Int32(topic.partitions.count)
+        let chosen: [Int32] = partition.map { all ~= $0 ? [$0] : [] } ?? Array(all)
+        let led: [Int32: WrittenRecords] = chosen.reduce(into: [:]) {
             $0[$1] = broker.writtenRecords(in: $1, of: topic)
         }
         guard

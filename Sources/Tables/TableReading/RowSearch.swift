@@ -80,7 +80,8 @@ struct RowSearch {
         let logs: [Range<Offset>] = try leaders.stableRanges(of: nil)
         let readsAll: Bool = !table.query.filter.isEmpty
         let stable: [Matches] = try continuing(table, leaders, as: -1) { progress in
-            try zip(leaders.partitions, logs).map { partition, log in
+            var runCount: Int = progress.partitions.values.reduce(0) { $0 + $1.runs.count }
+            return try zip(leaders.partitions, logs).map { partition, log in
                 guard readsAll else {
                     return Matches(next: log.upperBound, runs: [0..<log.upperBound.rawValue])
                 }
@@ -88,13 +89,12 @@ struct RowSearch {
                     try progress.partitions[partition]
                     ?? Matches(next: table.start(of: partition, log: log))
                 defer { progress.partitions[partition] = own }
-                let others: Int = progress.partitions.reduce(0) {
-                    $0 + ($1.key == partition ? 0 : $1.value.runs.count)
-                }
+                let others: Int = runCount - own.runs.count
                 while own.next < log.upperBound, others + own.runs.count <= Self.maxRuns {
                     try checkTime(table)
                     try readPage(of: partition, before: log.upperBound, passing: nil, into: &own)
                 }
+                runCount = others + own.runs.count
                 return own
             }
         }

@@ -127,8 +127,8 @@ package protocol TableCaller: AnyObject {
 package protocol TableLeaders: AnyObject {
     var id: Uuid { get }
     var partitions: Range<Int32> { get }
-    var leaders: [Int32] { get }
-    var versions: [LogVersion] { get }
+    var leaders: PartitionValues<Int32> { get }
+    var versions: PartitionValues<LogVersion> { get }
     /// Throws unless the topic has this partition.
     func require(_ partition: Int32) throws
     func stableRanges(of chosen: [Int32]?) throws -> [Range<Offset>]

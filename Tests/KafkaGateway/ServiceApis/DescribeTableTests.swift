@@ -16,6 +16,8 @@ import Testing
         let response = try world.ask(DescribeTable.self) { $0.topic = "t" }
         #expect(response.apiUrl == "http://one:9644")
         #expect(response.partitions.map(\.sizeBytes) == [0, Int64(batch.count)])
+        let one = try world.ask(DescribeTable.self) { ($0.topic, $0.onlyPartition) = ("t", 1) }
+        #expect(one.partitions.map(\.index) == [1])
         let absent = try world.ask(DescribeTable.self) { $0.topic = "u" }
         #expect(absent.errorCode == ErrorCode.unknownTopicOrPartition.rawValue)
     }

@@ -138,8 +138,8 @@ private final class MemoryLeaders: TableLeaders {
 
     var id: Uuid { topic.id }
     var partitions: Range<Int32> { 0..<Int32(topic.partitions.count) }
-    var leaders: [Int32] { partitions.map { _ in 1 } }
-    var versions: [LogVersion] { partitions.map { _ in .unknown } }
+    var leaders: PartitionValues<Int32> { .init(count: partitions.count) { _ in 1 } }
+    var versions: PartitionValues<LogVersion> { .init(count: partitions.count) { _ in .unknown } }
 
     func require(_ partition: Int32) { precondition(partitions ~= partition) }
 

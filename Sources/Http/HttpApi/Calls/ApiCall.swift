@@ -66,6 +66,10 @@ final class ApiCall {
         self.columns = columns
         self.hashes = hashes
         self.log = log
+        client.ownLayout = { [permissions = request.permissions] name in
+            permissions.shows(.describe, onTopic: name)
+                ? TopicLayout(of: name, in: broker.image) : nil
+        }
     }
 
     deinit {

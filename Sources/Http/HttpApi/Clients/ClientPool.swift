@@ -35,6 +35,7 @@ final class ClientPool: Sendable {
     func takeBack(_ lease: Lease) {
         lease.client.forget()
         lease.client.isAbandoned = { false }
+        lease.client.ownLayout = nil
         idle.withLock { idle in
             if idle.count == Self.maxIdle { idle.removeFirst() }
             idle.append(lease)

@@ -69,7 +69,7 @@ private final class CallerTableSource: TableSource {
 
     func leaders() throws -> any TableLeaders { try TopicLeaders(of: topic.name, by: call.client) }
 
-    func topicID() throws -> Uuid { try call.client.topic(topic.name).topicId }
+    func topicID() throws -> Uuid { try call.client.layout(of: topic.name).id }
 
     /// It asks for the moved keys of rescalings too, because the reader passes over those that it knows of.
     func fetch(
@@ -105,7 +105,8 @@ private final class CallerTableSource: TableSource {
     private func name(of partition: Int32) -> String { "partition \(partition) of \(topic.name)" }
 
     func describe(_ partition: Int32, withWrites: Bool) throws -> DescribeTableResponse.Partitions {
-        let request: DescribeTableRequest = .init(topic: topic.name, asksForWrites: withWrites)
+        let request: DescribeTableRequest = .init(
+            topic: topic.name, asksForWrites: withWrites, onlyPartition: partition)
         return try call.client.withLeader(of: partition, topic: request.topic) {
             broker, _ throws(ClientError) in
             let response: DescribeTableResponse = try broker.ask(request)

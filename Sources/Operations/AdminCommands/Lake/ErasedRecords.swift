@@ -41,7 +41,7 @@ struct ErasedRecords {
         let formats: TopicFormats = try TopicFormats(of: leaders.name, by: leaders.client)
         isKeyed = isUpsert || formats.isKeyed
         awaitsCompaction = isKeyed && (formats.isCompacted || formats.isRefused)
-        let versions: [LogVersion] = leaders.versions
+        let versions: PartitionValues<LogVersion> = leaders.versions
         var layers: [OffsetRuns.Layer] = []
         for (partition, log) in try zip(leaders.partitions, leaders.stableRanges()) {
             let (offsets, otherCount): (RangeSet<Int64>, Int64) = try lake.matches(

@@ -12,13 +12,15 @@ package struct DescribeTableRequest: RequestMessage {
     package var topic: String = ""
     package var asksForWrites: Bool = false
     package var asksForDeletions: Bool = false
+    package var onlyPartition: Int32 = -1
 
     package init() {}
 
-    package init(topic: String = "", asksForWrites: Bool = false, asksForDeletions: Bool = false) {
+    package init(topic: String = "", asksForWrites: Bool = false, asksForDeletions: Bool = false, onlyPartition: Int32 = -1) {
         self.topic = topic
         self.asksForWrites = asksForWrites
         self.asksForDeletions = asksForDeletions
+        self.onlyPartition = onlyPartition
     }
 
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
@@ -28,6 +30,7 @@ package struct DescribeTableRequest: RequestMessage {
             switch tag {
             case 0: asksForWrites = reader.bool()
             case 1: asksForDeletions = reader.bool()
+            case 2: onlyPartition = reader.int32()
             default: break
             }
         }
@@ -44,6 +47,11 @@ package struct DescribeTableRequest: RequestMessage {
         if asksForDeletions {
             writer.begin(1, &tags)
             writer.bool(asksForDeletions)
+            writer.end(&tags)
+        }
+        if onlyPartition != -1 {
+            writer.begin(2, &tags)
+            writer.int32(onlyPartition)
             writer.end(&tags)
         }
     }
