@@ -29,10 +29,10 @@ extension PartSchemas: SchemaSupplier {
     }
 }
 
-/// Makes lineages that share their work for as long as they have the same versions.
+/// Makes lineages that share their work with all others of the same versions.
 package struct SharedLineages {
     private var versions: [CompiledSchema] = []
-    private var cache: LineageCache?
+    private var cache: (value: LineageCache, entry: SchemaCache.Entry)?
 
     package init() {}
 
@@ -43,9 +43,11 @@ package struct SharedLineages {
         guard var lineage = Lineage(of: identifier, among: versions) else { return nil }
         if !versions.elementsEqual(self.versions, by: ===) {
             self.versions = versions
-            cache = LineageCache(lineage.versions, mapping: .second)
+            cache = versions[0].cache.value(of: versions) {
+                LineageCache(lineage.versions, mapping: .second)
+            }
         }
-        lineage.cache = cache
+        lineage.cache = cache?.value
         return lineage
     }
 }

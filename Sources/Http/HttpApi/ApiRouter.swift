@@ -27,7 +27,7 @@ package final class ApiRouter: Sendable {
     private let endpoints: EndpointTable
     private let memory: ApiMemory
     private let workers: ApiWorkers
-    private let columns: ColumnsCache = ColumnsCache()
+    private let columns: ColumnsCache
     private let hashes: HashCache = HashCache()
     private let clients: ClientPool = ClientPool()
     private let pauses: QuotaPauses = QuotaPauses()
@@ -59,6 +59,7 @@ package final class ApiRouter: Sendable {
         endpoints = EndpointTable(Endpoint.all(version: version, revoke: revoke))
         workers = ApiWorkers(slots: slots)
         memory = ApiMemory(broker.memory)
+        columns = ColumnsCache(broker.memory.openAccount("columns"))
     }
 
     /// The routes to add to the admin listener.

@@ -19,7 +19,7 @@ struct MemoryFit {
         var needed: Double = 20 * mebibyte + requests + Double(state) * 11 / 8
         if hasTier { needed += requests / 8 + 80 * mebibyte }
         if services.contains(where: { $0 != .metrics }) { needed += requests * 2 / 3 }
-        if services.contains(.registry) { needed += requests / 2 + 32 * mebibyte }
+        if services.contains(.registry) { needed += requests * 5 / 8 + 32 * mebibyte }
         if services.contains(.api) || services.contains(.console) { needed += requests * 3 / 2 }
         neededBytes = Int(min(needed, 1e18))
         machineBytes = machine

@@ -22,7 +22,7 @@ package import Telemetry
 /// None of them exists before the first request.
 package final class RegistryService: Service {
     /// The parsed schemas of this broker.
-    package let cache: SchemaCache = SchemaCache()
+    package let cache: SchemaCache
     private let context: ServiceContext
     private let memory: ServiceAccount
     private let running = Lock<RunningRegistry?>(nil)
@@ -43,7 +43,9 @@ package final class RegistryService: Service {
 
     private init(_ context: ServiceContext) {
         self.context = context
-        memory = context.memory.openAccount("registry")
+        let memory: ServiceAccount = context.memory.openAccount("registry")
+        self.memory = memory
+        cache = SchemaCache(maxBytes: context.memory.ceiling / 8) { memory.enter($0) }
     }
 
     deinit { started?.runner.cancelTasks() }

@@ -16,6 +16,14 @@ package final class SubjectSupplier: TableSupplier {
 
     package init() {}
 
+    /// See `PartSchemas.shrink()`.
+    package func shrink() -> Int {
+        guard case .success(let known) = schemas else { return 0 }
+        let byteCount: Int = known.shrink()
+        if byteCount == 0 { lineages = SharedLineages() }
+        return byteCount
+    }
+
     package func schema(_ identifier: SchemaIdentifier, mustBelong: Bool) throws -> SchemaLookup {
         try schemas.get().schema(identifier, mustBelong: mustBelong)
     }

@@ -63,6 +63,11 @@ final class FieldMerger {
         unmatched = UnmatchedFunctions(rules.functions.keys)
     }
 
+    /// About its memory.
+    var byteCount: Int {
+        avroMergers.values.reduce(out.capacity) { $0 + $1.compiled.byteCount }
+    }
+
     private func names(in header: [UInt8]?) -> Set<String>? {
         guard let header else { return nil }
         if header != columns.header {
@@ -214,9 +219,10 @@ final class FieldMerger {
         case .avro:
             let merger: AvroMerger = try merger(of: schema)
             avroMergers[identifier] = merger
-            try checkFunctions(
-                among: [merger]
-                    + schemas.versions(of: identifier).compactMap { try? self.merger(of: $0) })
+            // The mergers of other versions are not kept, since few of them have changes.
+            let others: [CompiledSchema] =
+                rules.functions.isEmpty ? [] : try schemas.versions(of: identifier)
+            try checkFunctions(among: [merger] + others.compactMap { try? AvroMerger($0, rules) })
             return .avro(merger)
         case .json:
             if !unmatched.isEmpty, !rules.unwraps, noted.insert(identifier).inserted {

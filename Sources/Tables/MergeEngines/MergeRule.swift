@@ -81,6 +81,9 @@ package final class MergeRule {
     /// Notes that further changes have been read, whose schemas may be newer than those that it knows.
     package func expireSchemas() { schemas.expire() }
 
+    /// Prepares for a wait in a cache, and returns about how much memory it then keeps alive.
+    package func shrink() -> Int { (16 << 10) + schemas.shrink() + fields.byteCount }
+
     /// Throws if a change could not be merged, whatever the old row is.
     package func check(_ change: borrowing Record) throws {
         if mergesFields, !table.rows.unwraps, change.headerCount == 0, let value = change.value,
@@ -91,7 +94,7 @@ package final class MergeRule {
             _ = try apply(change, to: MergedRow())
         }
         guard mergesFields, change.value != nil else { return }
-        guard schemas.ownVersions.last?.type == .avro, change.value?[at: 0] != 0,
+        guard schemas.newestType == .avro, change.value?[at: 0] != 0,
             change.header(named: MergedRow.schemaHeader) == nil
         else { return }
         throw schemas.refusal(DataError(.noAvro))

@@ -17,7 +17,7 @@ final class ValueSchemas: SchemaSupplier {
     private let strategy: SchemaValidation.Strategy
     private var known: PartSchemas?
     private var isCurrent: Bool = false
-    private var listed: [CompiledSchema]?
+    private var knownType: SchemaType??
 
     init(of topic: String, _ strategy: SchemaValidation.Strategy) {
         self.topic = topic
@@ -27,7 +27,7 @@ final class ValueSchemas: SchemaSupplier {
     func use(_ registry: RecordSchemas) {
         known = PartSchemas(.value, of: topic, strategy, registry.catalog)
         isCurrent = true
-        listed = nil
+        knownType = nil
     }
 
     /// Notes that further changes have been read.
@@ -54,15 +54,26 @@ final class ValueSchemas: SchemaSupplier {
     func owns(_ identifier: SchemaIdentifier) throws -> Bool { try schemas.owns(identifier) }
 
     /// The known versions of the subject that is named after the table, the oldest first; none under another strategy.
-    var ownVersions: [CompiledSchema] {
-        if listed == nil, strategy == .topicName {
-            // A table without a subject would otherwise ask the registry for each change.
-            do throws(RegistryError) { listed = try known?.versions() } catch {
-                if error.isMissing { listed = [] }
-            }
-        }
-        return listed ?? []
+    var ownVersions: [CompiledSchema] { (try? listVersions()) ?? [] }
+
+    /// The language of the last of those.
+    var newestType: SchemaType? {
+        if let knownType { return knownType }
+        guard let versions = try? listVersions() else { return nil }
+        knownType = .some(versions.last?.type)
+        return versions.last?.type
     }
+
+    private func listVersions() throws -> [CompiledSchema] {
+        guard strategy == .topicName, let known else { return [] }
+        do throws(RegistryError) { return try known.versions() } catch {
+            guard error.isMissing else { throw error }
+            return []
+        }
+    }
+
+    /// See `PartSchemas.shrink()`.
+    func shrink() -> Int { known?.shrink() ?? 0 }
 
     /// The versions of a schema's subject, the newest first.
     func versions(of identifier: SchemaIdentifier) throws -> [CompiledSchema] {

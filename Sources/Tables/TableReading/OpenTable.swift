@@ -38,10 +38,13 @@ final class OpenTable {
     var passed: PassedTransactions?
     let lakeTable: LakeTable?
     private var settings: LakeTableConfiguration { configuration.definition.rows }
-    private let metadataOffset: Offset
     /// False while the topic's lake table would split a field, since readers have its columns.
     private let joinsColumns: Bool
     private(set) var origin: ColumnsCache.Origin?
+    /// The columns of the lake table, with which ``columns`` have begun.
+    private var storedColumns: TableColumns?
+    /// The memory for the texts of the subjects' versions, which a new plan fetches.
+    private var schemaBytes: Int = 0
     private var loadedSnapshot: (any LakeSnapshot)?
     private(set) var plan: TablePlan
     /// Whether the columns were loaded for rows of the lake table.
@@ -53,7 +56,7 @@ final class OpenTable {
     static let columnBytes: Int = 2048
 
     init(_ known: TableTopic, _ query: RowQuery, _ source: any TableSource) {
-        (topic, overrides, configuration, modes, lakeTable, metadataOffset, joinsColumns) = known
+        (topic, overrides, configuration, modes, lakeTable, joinsColumns) = known
         isKeyed = configuration.isKeyed
         let call: any TableCaller = source.caller
         plan = TablePlan(nil, query)
@@ -96,7 +99,9 @@ final class OpenTable {
         guard plan.origin != nil else { return }
         // The page must not keep this call alive.
         plan.reading?.page.begin { _ in }
-        source.plans.keep(plan, of: topic.id, byteCount: plan.byteCount)
+        let byteCount: Int = plan.byteCount + plan.keys.shrink() + plan.values.shrink()
+        source.plans.keep(plan, of: topic.id, byteCount: byteCount)
+        source.columns.recount(topic.id)
     }
 
     /// Refuses to go on with another topic of the same name.
@@ -184,29 +189,37 @@ final class OpenTable {
     /// does not exist. After `mayLag`, a later call must confirm that the ``plan`` was the current one.
     func loadColumns(likeSnapshot: Bool = false, mayLag: Bool = false) throws {
         let (registry, revision) = try source.registry(mayLag: mayLag)
+        let entry: ColumnsCache.Entry? = source.columns.entry(of: topic.id)
+        let answers: RegistryAnswers = try validAnswers(
+            among: [self.origin?.answers, entry?.origin.answers], of: registry, at: revision)
         let origin = ColumnsCache.Origin(
-            settings: overrides, registryRevision: revision, joinsColumns: joinsColumns,
+            settings: overrides, answers: answers, joinsColumns: joinsColumns,
             lakeVersion: lakeTable?.pointer.version
         )
         var known: TableColumns? = self.origin == origin ? columns : nil
-        if known == nil, let entry = source.columns.entry(of: topic.id) {
+        if known == nil, let entry {
             learned = entry.learned
+            storedColumns = entry.stored
             known = entry.origin == origin ? entry.columns : nil
         }
-        if likeSnapshot { known = nil }
-        if known == nil { try call.requireThread() }
-        readsStoredRows = likeSnapshot
-        self.origin = origin
         // A later load must not take half-built columns for known ones.
         var isLoaded: Bool = false
         defer { if !isLoaded { self.origin = nil } }
+        if known == nil || likeSnapshot {
+            try call.requireThread()
+            storedColumns = try snapshot()?.columns
+            known = entry?.columns(from: storedColumns, origin, learned)
+        }
+        readsStoredRows = likeSnapshot
+        self.origin = origin
         columns =
-            try known ?? snapshot()?.columns
+            known ?? storedColumns
             ?? TableColumns(mapping: settings.mapping ?? 2, unwraps: settings.unwraps)
-        try loadPlan(
-            TablePlan.Origin(metadataOffset: metadataOffset, registryRevision: revision), registry)
+        try loadPlan(from: registry, answers)
+        try reserveColumns()
         isLoaded = known != nil
-        guard known == nil else { return try reserveColumns() }
+        if isLoaded, entry?.origin.lakeVersion != origin.lakeVersion { learn { _ in } }
+        guard known == nil else { return }
         columns.placeholder = settings.placeholder
         columns.numericScale = settings.numericScale
         // ``SelectedColumns`` does that for readers, since it knows which columns are masked.
@@ -230,6 +243,17 @@ final class OpenTable {
         try reserveColumns()
     }
 
+    /// Returns the first answers that the registry still gives, so that what was made from them stays; or else new ones.
+    private func validAnswers(
+        among known: [RegistryAnswers?], of registry: RecordSchemas, at revision: Int
+    ) throws -> RegistryAnswers {
+        for case let answers? in known {
+            if !answers.areChecked(at: revision) { try call.requireThread() }
+            if answers.hold(at: revision, in: registry) { return answers }
+        }
+        return RegistryAnswers(at: revision)
+    }
+
     private func addColumns(for use: SchemaUse) throws {
         try columns.evolve(for: use, by: supplier(of: use.part), taken: takenNames, widens: widens)
         guard joinsColumns, try columns.unwraps || !isPlainJSON(use.part) else { return }
@@ -239,7 +263,10 @@ final class OpenTable {
     /// Takes a matching plan from the pool, or begins a new one.
     ///
     /// A plan that is out of date does not go back to the pool, since this call may still have its suppliers.
-    private func loadPlan(_ origin: TablePlan.Origin, _ registry: RecordSchemas) throws {
+    private func loadPlan(from registry: RecordSchemas, _ answers: RegistryAnswers) throws {
+        let origin: TablePlan.Origin = TablePlan.Origin(
+            answers: answers, settings: overrides, configuration: configuration, masks: masks,
+            partitionCount: topic.partitions.count)
         guard plan.origin != origin else { return }
         if let known = source.plans.take(
             of: topic.id,
@@ -249,8 +276,13 @@ final class OpenTable {
         }
         try call.requireThread()
         plan = TablePlan(origin, query)
+        schemaBytes = 0
         for part in RecordPart.allCases {
-            source.connect(supplier(of: part), for: part, to: registry, mapping: columns.mapping)
+            source.connect(
+                supplier(of: part), for: part, to: registry.noting(in: answers),
+                mapping: columns.mapping)
+            guard modes[part].usesSchemas else { continue }
+            schemaBytes += 2 * registry.textByteCount(of: part.subject(of: topic.name))
         }
     }
 
@@ -260,13 +292,13 @@ final class OpenTable {
         guard let origin else { return }
         source.columns.keep(
             ColumnsCache.Entry(
-                origin: origin, columns: columns, learned: learned),
+                origin: origin, stored: storedColumns, columns: columns, learned: learned),
             of: topic.id)
     }
 
     private func reserveColumns() throws {
         let leafCount: Int = columns[.value].leafCount + columns[.key].leafCount
-        try memory.need(Self.columnBytes * leafCount, for: .value)
+        try memory.need(Self.columnBytes * leafCount + schemaBytes, for: .value)
     }
 
     private var takenNames: [String] { RowPage.ownFields.map(\.name) }

@@ -1,17 +1,23 @@
-import KafkaProtocol
+import Configuration
 import KeyedTables
 import LakeColumns
 import RowPages
+import SchemaClient
+import SchemaRegistry
 import ServiceMessages
 import TableWriting
 
 /// The compiled schemas, the resolved query and the buffers of a request, which later requests on the table can reuse.
 ///
-/// A plan waits in a `PlanPool`, and is valid until the metadata or the registry changes.
+/// A plan waits in a `PlanPool`, and is valid until its ``Origin`` changes.
 final class TablePlan {
+    /// All that a plan depends on, except for its query and the table's columns.
     struct Origin: Equatable {
-        let metadataOffset: Offset
-        let registryRevision: Int
+        let answers: RegistryAnswers
+        let settings: [String: String]
+        let configuration: TopicConfiguration
+        let masks: [[String]]
+        let partitionCount: Int
     }
 
     /// Nil for the plan of a table whose columns are not loaded yet.
@@ -34,6 +40,9 @@ final class TablePlan {
         self.query = query
     }
 
-    /// About its memory.
-    var byteCount: Int { (16 << 10) + (reading.map { $0.byteCount + $1.memoryByteCount } ?? 0) }
+    /// About its memory, without that of its suppliers.
+    var byteCount: Int {
+        (16 << 10) + (reading.map { $0.byteCount + $1.memoryByteCount } ?? 0)
+            + (versions??.current.byteCount ?? 0)
+    }
 }

@@ -17,7 +17,7 @@ package import Syscalls
 /// A topic as one version of the cluster's metadata has it.
 package typealias TableTopic = (
     image: TopicImage, overrides: [String: String], configuration: TopicConfiguration,
-    modes: ColumnModes, lakeTable: LakeTable?, metadataOffset: Offset, joinsColumns: Bool
+    modes: ColumnModes, lakeTable: LakeTable?, joinsColumns: Bool
 )
 
 /// Everything that a ``TableReader`` reads of one topic, under the permissions and quotas of its caller.

@@ -20,16 +20,22 @@ import Syscalls
 import TableReading
 import Telemetry
 
-/// A broker that serves a ``MemoryTopic``, with caches of its own; it has no key index and no schemas.
+/// A broker that serves a ``MemoryTopic``, with caches of its own; it has no key index.
 final class MemorySource: TableSource, TableCaller {
     private struct NoIndex: Error {}
 
-    let columns = ColumnsCache()
+    let columns: ColumnsCache
     let plans: PlanPool
     let scans: ScanCache
     let (user, mayWait, isAbandoned) = ("user", true, false)
     let (comparisonBytes, wallTime) = (1 << 20, Timestamp(rawValue: 0))
-    let (masks, inputName, listeners): ([[String]], String?, [JSON]) = ([], nil, [])
+    let (inputName, listeners): (String?, [JSON]) = (nil, [])
+    var masks: [[String]] = []
+    var modes = ColumnModes(key: .bytes, value: .bytes)
+    /// How many plans readers have begun.
+    private(set) var planCount = 0
+    private var schemas = Registry(clusterID: "cluster")
+    private var revision = 0
     /// How often a reader has taken rows from the lake table.
     fileprivate(set) var lakeReadCount = 0
     fileprivate let topic: MemoryTopic
@@ -39,6 +45,7 @@ final class MemorySource: TableSource, TableCaller {
 
     init(of topic: MemoryTopic) {
         let ledger = MemoryLedger(ceiling: 1 << 30)
+        columns = ColumnsCache(ledger.openAccount("columns"))
         plans = PlanPool(ledger.openAccount("plans"), ledger)
         scans = ScanCache(ledger.openAccount("scans"), ledger)
         self.topic = topic
@@ -54,9 +61,8 @@ final class MemorySource: TableSource, TableCaller {
         return try TableReader(
             of: (
                 topic.image, topic.overrides, topic.configuration,
-                Self.modes,
-                LakeTable(id: topic.id, of: topic.id, called: "t", pointer),
-                Offset(rawValue: Int64(topic.lake.count + topic.partitions.count)), true
+                modes,
+                LakeTable(id: topic.id, of: topic.id, called: "t", pointer), true
             ), RowQuery(columns: "__offset"), topicID: topicID, readsPartition: true, from: self)
     }
 
@@ -113,12 +119,26 @@ final class MemorySource: TableSource, TableCaller {
     { throw NoIndex() }
 
     func registry(mayLag: Bool) -> (schemas: RecordSchemas, revision: Int) {
-        (RecordSchemas(SchemaCache()) { _ in }, 0)
+        (RecordSchemas(SchemaCache()) { [schemas] in $0(schemas) }, revision)
+    }
+
+    /// Adds a version with optional fields of these names.
+    func register(_ names: [String], under subject: String) {
+        let fields = names.map { #"{"name":"\#($0)","type":["null","int"],"default":null}"# }
+        let text = #"{"type":"record","name":"R","fields":[\#(fields.joined(separator: ","))]}"#
+        let request = RegistryRequest(
+            method: "POST", segments: ["subjects", subject, "versions"], query: [],
+            body: Array(#"{"schema":\#(JSON.string(text).text)}"#.utf8))
+        for record in schemas.decide(request, allowing: { _ in true }).batches.joined() {
+            _ = schemas.apply(record, at: Int64(revision))
+            revision += 1
+        }
     }
 
     func connect(
         _ supplier: SubjectSupplier, for part: RecordPart, to registry: RecordSchemas, mapping: Int
     ) {
+        if part == .value { planCount += 1 }
         supplier.schemas = .success(PartSchemas(part, of: "t", .topicName, registry.catalog))
     }
 

@@ -14,7 +14,7 @@ package enum MappingVersion: Int, Sendable {
 /// A schema of any language, as mappings and plans ask about it.
 ///
 /// A *type* is an index of Avro's types, or of Protobuf's messages or enums.
-final class MappedSchema {
+final class MappedSchema: Sendable {
     /// Appends the value of a type at the front of the bytes as JSON, and says how many of them it takes.
     typealias Printer = (_ type: Int, RawSpan, _ limit: Int, inout JSONWriter) throws(DataError) ->
         Int

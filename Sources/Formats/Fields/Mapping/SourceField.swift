@@ -1,5 +1,5 @@
 /// A value that a schema describes: the column that it asks for, and the step that reads it.
-package struct SourceField {
+package struct SourceField: Sendable {
     /// The name in the schema.
     private(set) var name: String = ""
     /// The full name, by which `Evolution` finds the field's column.

@@ -79,7 +79,7 @@ struct PartDecoder: ~Copyable {
     }
 
     /// About the memory of its compiled plans.
-    var byteCount: Int { router?.byteCount ?? 0 }
+    var byteCount: Int { router?.byteCount ?? versions?.byteCount ?? 0 }
 
     /// Whether the record that was prepared last has a plan, so that its columns say something about it.
     var hasPlan: Bool { plan != nil }

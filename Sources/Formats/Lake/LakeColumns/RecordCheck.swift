@@ -111,6 +111,12 @@ package final class RecordCheck {
         decoders = Decoders(of: columns, modes, exempt: exempt, isKeyed: isKeyed, supplier)
     }
 
+    /// About its memory, without that of its suppliers; a column has its description and its empty buffers.
+    package var byteCount: Int {
+        1024 * (1 + columns[.key].leafCount + columns[.value].leafCount) + decoders.key.byteCount
+            + decoders.value.byteCount
+    }
+
     /// The decoded key; nil if keys have no schema, or have had several types.
     package var keyColumn: Column? {
         modes.key.usesSchemas && columns[.key].count == 1 ? columns[.key][0] : nil

@@ -31,6 +31,13 @@ package final class VersionChoice {
         try load()
     }
 
+    /// About its memory; a parsed schema takes about as much as its check.
+    var byteCount: Int {
+        versions.reduce(0) {
+            $0 + 1024 + 2 * ($1.check?.byteCount ?? 0) + ($1.route.plan?.byteCount ?? 0)
+        }
+    }
+
     /// Returns the compiled route of a payload; nil if there is a ``problem``.
     func route(of payload: RawSpan, at timestamp: Int64) throws -> Route? {
         if versions.isEmpty, problem == nil { try load() }

@@ -12,6 +12,9 @@ package final class CompiledSchema {
     /// The bytes of its text, and of those that it refers to.
     let size: Int
     package let schema: any Schema
+    /// The cache that has parsed it, and the entry by which that counts it.
+    package let cache: SchemaCache
+    let entry: SchemaCache.Entry
     /// The codecs by message position; the limit bounds the memory for a file with many messages.
     private var codecs = BoundedCache<[Int], any Codec>(limit: 256)
 
@@ -24,8 +27,12 @@ package final class CompiledSchema {
         self.registered = registered
         self.type = type
         size = sources.reduce(registered.text.utf8.count) { $0 + $1.text.utf8.count }
-        schema = try cache.parse(registered.text, as: type, references: sources)
+        self.cache = cache
+        (schema, entry) = try cache.parse(registered.text, as: type, references: sources)
     }
+
+    /// About the memory that it keeps alive, most of which it shares with others.
+    package var byteCount: Int { entry.byteCount + size }
 
     /// The name of its records, or of its first message; nil if they have none.
     package var recordName: String? { try? schema.recordName(message: [0]) }

@@ -37,6 +37,8 @@ package final class PartSchemas {
 
     /// A topic with a few lost schemas has fewer unknown ids than this.
     private static let maxMisses: Int = 16
+    /// Some dozen versions of a usual size fit. More are better kept once, in the broker's ``SchemaCache``.
+    private static let maxIdleBytes: Int = 1 << 20
 
     package init(
         _ part: RecordPart, of topic: String, _ strategy: SchemaValidation.Strategy = .topicName,
@@ -52,6 +54,21 @@ package final class PartSchemas {
     package func expire() {
         for name in histories.keys { histories[name]?.isFresh = false }
         if highestID != .max { highestID = nil }
+    }
+
+    /// Prepares for a wait in a cache, and returns about how much memory it then keeps alive.
+    ///
+    /// If it has many schemas, it lets go of all, and fetches them again when they are asked for.
+    package func shrink() -> Int {
+        let byteCount: Int = histories.values.reduce(catalog.byteCount) { sum, history in
+            history.compiled?.reduce(sum) { $0 + $1.byteCount }
+                ?? history.versions.reduce(sum) { $0 + 256 + $1.text.utf8.count }
+        }
+        guard byteCount > Self.maxIdleBytes else { return byteCount }
+        catalog.removeAll()
+        histories = [:]
+        holders = [:]
+        return 0
     }
 
     /// Whether a lineage that it has given is outdated; a registry that fails leaves them as they are.

@@ -20,8 +20,11 @@ package final class SchemaCatalog {
     private let cache: SchemaCache
     private var references: ReferenceResolver
     /// The cache, whose limit counts bytes of schema text.
-    private var entries = BoundedCache<Key, Entry>(limit: 32 << 20)
+    private var entries = BoundedCache<Key, Entry>(limit: maxTextBytes)
+    /// At most so much memory is kept alive by its entries.
+    private(set) var byteCount: Int = 0
 
+    private static let maxTextBytes: Int = 32 << 20
     /// The minimum cost of an entry, which bounds the number of small and failed entries.
     private static let minCost = 4096
     /// After this time the registry is asked again for a schema that was not usable: a server may have lagged.
@@ -51,14 +54,23 @@ package final class SchemaCatalog {
         do throws(RegistryError) {
             let schema = try compile(fetch(identifier, near: subject), named: "\(identifier)")
             entries.keep(.usable(schema), for: key, cost: Self.minCost + schema.size)
+            byteCount += schema.byteCount
             return schema
         } catch {
             if case .unusable(let reason) = error {
                 entries.keep(
                     .unusable(reason: reason, since: .now()), for: key, cost: Self.minCost)
+                byteCount += Self.minCost
             }
             throw error
         }
+    }
+
+    /// Lets go of all schemas.
+    func removeAll() {
+        entries = BoundedCache(limit: Self.maxTextBytes)
+        references = ReferenceResolver(directory)
+        byteCount = 0
     }
 
     /// A version of a subject, or the latest for nil.

@@ -29,8 +29,8 @@ struct ParsedSchemas: Sendable {
 
     init(_ cache: SchemaCache) { self.cache = cache }
 
-    /// The bytes that it holds, roughly.
-    var memory: Int { cache.memory + 128 * (tried.count + digests.count) }
+    /// The bytes that it holds, roughly; the cache counts its own.
+    var memory: Int { 128 * (tried.count + digests.count) }
 
     /// Parses a definition as a schema of this subject, and says how many bytes of text that has read.
     ///
@@ -56,7 +56,7 @@ struct ParsedSchemas: Sendable {
             let sources = try resolver.sources(for: definition.references, of: subject.description)
             let size = sources.reduce(definition.text.utf8.count) { $0 + $1.text.utf8.count }
             let cached = try cache?.parse(definition.text, as: type, references: sources)
-            return (try cached ?? type.parse(definition.text, references: sources), size)
+            return (try cached?.value ?? type.parse(definition.text, references: sources), size)
         } catch {
             throw .unparsable(type: type.rawValue, "\(error)")
         }

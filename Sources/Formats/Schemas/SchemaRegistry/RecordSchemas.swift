@@ -10,11 +10,29 @@ package struct RecordSchemas: SchemaDirectory, Sendable {
     package typealias Borrow = @Sendable ((Registry) -> Void) -> Void
 
     private let cache: SchemaCache
-    private let borrow: Borrow
+    let borrow: Borrow
+    private var answers: RegistryAnswers?
 
     package init(_ cache: SchemaCache, borrow: @escaping Borrow) {
         self.cache = cache
         self.borrow = borrow
+    }
+
+    /// Returns the same registry, which notes all its answers.
+    package func noting(in answers: RegistryAnswers) -> RecordSchemas {
+        var noting: RecordSchemas = self
+        noting.answers = answers
+        return noting
+    }
+
+    /// The bytes of the texts of a subject's versions.
+    package func textByteCount(of subject: String) -> Int {
+        var byteCount: Int = 0
+        borrow { registry in
+            let versions: [Version] = registry.state.history(of: subject)
+            byteCount = versions.reduce(0) { $0 + $1.schema.body.count }
+        }
+        return byteCount
     }
 
     /// A new catalog, for one job.
@@ -23,7 +41,10 @@ package struct RecordSchemas: SchemaDirectory, Sendable {
     package func schema(_ identifier: SchemaIdentifier, near subject: String?)
         throws(RegistryError) -> RegisteredSchema
     {
-        try one(or: "the registry has no schema with the \(identifier)") { state in
+        try one(
+            "id \(identifier) \(subject ?? "")",
+            or: "the registry has no schema with the \(identifier)"
+        ) { state in
             for subject in subject.map(state.namesakes) ?? [] {
                 let ids = state.table.ids(identifier, in: subject.context)
                 let found = state.table.versions(of: subject).last { ids.contains($0.id) }
@@ -41,19 +62,22 @@ package struct RecordSchemas: SchemaDirectory, Sendable {
         -> RegisteredSchema
     {
         guard let version, version != -1 else {
-            return try one(or: "the subject \(subject) has no schema") {
+            return try one("latest \(subject)", or: "the subject \(subject) has no schema") {
                 $0.namesakes(subject).compactMap($0.table.latest).first
             }
         }
-        return try one(or: "the subject \(subject) has no version \(version)") { state in
+        return try one(
+            "version \(version) \(deleted) \(subject)",
+            or: "the subject \(subject) has no version \(version)"
+        ) { state in
             state.table[.init(subject: Subject(subject), number: version)]
                 .flatMap { deleted || !$0.isDeleted ? $0 : nil }
         }
     }
 
     package func subjects(prefix: String?, deleted: Bool) throws(RegistryError) -> [String] {
-        try read { state in
-            state.table.subjects(in: .defaultContext).filter {
+        try read("subjects \(deleted) \(prefix ?? "")") { state in
+            Set(state.table.subjects(in: .defaultContext)).filter {
                 $0.description.hasPrefix(prefix ?? "")
                     && (deleted || state.table.latest(of: $0) != nil)
             }
@@ -61,29 +85,46 @@ package struct RecordSchemas: SchemaDirectory, Sendable {
     }
 
     package func subjects(having schema: RegisteredSchema) throws(RegistryError) -> [String] {
-        try read { $0.table.holders(of: schema.id ?? 0, in: Subject(schema.subject ?? "").context) }
+        let id: Int32 = schema.id ?? 0
+        let context: Subject = Subject(schema.subject ?? "").context
+        return try read("holders \(id) \(context)") { $0.table.holders(of: id, in: context) }
             .map(\.subject.description)
     }
 
     package func history(of subject: String) throws(RegistryError) -> [RegisteredSchema] {
-        try read { $0.namesakes(subject).flatMap($0.table.versions) }.compactMap(Self.registered)
+        try read("history \(subject)") { $0.history(of: subject) }.compactMap(Self.registered)
     }
 
     package func highestID() throws(RegistryError) -> Int32? {
-        try read { $0.highestIDs.values.max() ?? 0 }
+        try read("highest") { $0.highestIDs.values.max() ?? 0 }
     }
 
-    private func one(or reason: String, _ find: (RegistryState) -> Version?) throws(RegistryError)
+    private func one(
+        _ question: String, or reason: String,
+        _ find: @escaping @Sendable (RegistryState) -> Version?
+    ) throws(RegistryError)
         -> RegisteredSchema
     {
-        guard let found = try read(find).flatMap(Self.registered) else { throw .unusable(reason) }
+        guard let found = try read(question, find).flatMap(Self.registered) else {
+            throw .unusable(reason)
+        }
         return found
     }
 
-    private func read<Answer>(_ body: (RegistryState) -> Answer) throws(RegistryError) -> Answer {
+    /// `question` names all that `body` depends on besides the registry.
+    private func read<Answer: Hashable & Sendable>(
+        _ question: String, _ body: @escaping @Sendable (RegistryState) -> Answer
+    ) throws(RegistryError) -> Answer {
         var answer: Answer?
-        borrow { answer = .some(body($0.state)) }
-        guard let answer else { throw .unsent("the registry is reading _schemas anew") }
+        borrow { registry in
+            let found: Answer = body(registry.state)
+            answers?.note(found, to: question, in: registry.state, body)
+            answer = .some(found)
+        }
+        guard let answer else {
+            answers?.outdate()
+            throw .unsent("the registry is reading _schemas anew")
+        }
         return answer
     }
 
@@ -95,6 +136,10 @@ package struct RecordSchemas: SchemaDirectory, Sendable {
 }
 
 extension RegistryState {
+    fileprivate func history(of name: String) -> [Version] {
+        namesakes(name).flatMap(table.versions)
+    }
+
     /// The subjects of a name in all contexts, the default one first, unless the name has a context.
     fileprivate func namesakes(_ name: String) -> [Subject] {
         (Subject(name).isQualified ? [.defaultContext] : contexts)

@@ -21,6 +21,23 @@ struct Version: Sendable {
     var number: Int { key.number }
 }
 
+extension Version: Hashable {
+    static func == (one: Version, other: Version) -> Bool {
+        (one.key, one.id, one.isDeleted, one.timestamp, one.schema.body)
+            == (other.key, other.id, other.isDeleted, other.timestamp, other.schema.body)
+    }
+
+    /// The GUID stands for the text, so that hashing a long history is quick.
+    func hash(into hasher: inout Hasher) {
+        hasher.combine(key)
+        hasher.combine(id)
+        hasher.combine(isDeleted)
+        hasher.combine(timestamp)
+        hasher.combine(schema.guid)
+        hasher.combine(schema.body.count)
+    }
+}
+
 extension Version.Key {
     /// The version that a schema of `subject` means by a reference.
     init(_ reference: SchemaReference, from subject: Subject) {

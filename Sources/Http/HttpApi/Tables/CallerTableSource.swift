@@ -243,7 +243,7 @@ extension TableReader {
         try self.init(
             of: (
                 topic, overrides, configuration,
-                ColumnModes(key: settings.key, value: settings.value), lakeTable, image.offset,
+                ColumnModes(key: settings.key, value: settings.value), lakeTable,
                 image.joinsColumns || configuration.definition.lake == nil
             ), query, topicID: call.query.text("topicId"), readsPartition: readsPartition,
             from: source)

@@ -63,6 +63,8 @@ final class TopicSchemas {
     private var known: Answers = Answers()
     private var parts: [RecordPart: PartSchemas] = [:]
     private var validation: SchemaValidation?
+    /// What the fingerprints were made from, and the last revision at which that was all of it.
+    private var basis: (answers: RegistryAnswers, revision: Int?) = (RegistryAnswers(at: 0), nil)
     /// For each run, the offset that the next question will cover.
     private var unasked: [Int32: Offset] = [:]
     /// What the fields of each schema inherit, and a hash of the ids of the versions that say so.
@@ -95,10 +97,18 @@ final class TopicSchemas {
         guard !used.fingerprints.isEmpty else { return [] }
         if known.registry == nil || known.problem != nil { ask(for: [:], on: broker, wake) }
         let revision = broker.service(RegistryService.self)?.revision
-        guard revision != used.revision,
-            let fingerprints = try? used.fingerprints.keys.map({ ($0, try fingerprint(of: $0)) })
+        guard let revision, revision != used.revision else { return [] }
+        if used.revision != nil, used.revision == basis.revision, let registry = known.registry,
+            basis.answers.hold(at: revision, in: registry)
+        {
+            (used.revision, basis.revision) = (revision, revision)
+            return []
+        }
+        basis = (RegistryAnswers(at: revision), nil)
+        parts = [:]
+        guard let fingerprints = try? used.fingerprints.keys.map({ ($0, try fingerprint(of: $0)) })
         else { return [] }
-        used.revision = revision
+        (used.revision, basis.revision) = (revision, revision)
         let changed = fingerprints.filter { used.fingerprints[$0] != $1 }
         for (use, fingerprint) in changed { used.note(fingerprint, of: use) }
         return Set(changed.map { $0.0.part })
@@ -131,9 +141,11 @@ final class TopicSchemas {
         }
     }
 
+    private var registry: RecordSchemas? { known.registry?.noting(in: basis.answers) }
+
     private func schemas(of part: RecordPart) throws -> PartSchemas {
         if let schemas = parts[part] { return schemas }
-        guard let registry = known.registry, let validation else { throw MustAsk() }
+        guard let registry, let validation else { throw MustAsk() }
         let strategy = part == .key ? validation.keyStrategy : validation.valueStrategy
         let schemas = PartSchemas(part, of: topic, strategy, registry.catalog)
         parts[part] = schemas
@@ -176,7 +188,7 @@ final class TopicSchemas {
         let schemas = try schemas(of: use.part)
         guard let identifier = use.identifier else {
             // Any new schema may be one of those that values lack, but keys are too often binary for that rule.
-            let newest = use.part == .key || use.mustBelong ? nil : try known.registry?.highestID()
+            let newest = use.part == .key || use.mustBelong ? nil : try registry?.highestID()
             let ids = try (schemas.versions().map { $0.registered.id } + [newest]).compactMap { $0 }
             return ids.isEmpty ? UsedSchemas.missing : Self.hash(ids.map { String($0) })
         }

@@ -1,19 +1,29 @@
 import Configuration
+import KeyedTables
 import MergeEngines
 import SchemaRegistry
 
 /// Lends the rules with which the changes of merged tables are checked.
 final class MergeChecks: Sendable {
-    private struct Idle {
+    private final class Idle {
         let rule: MergeRule
         let strategy: SchemaValidation.Strategy
-        let revision: Int
+        /// Nil until the rule has the registry.
+        var answers: RegistryAnswers?
+
+        init(_ rule: MergeRule, _ strategy: SchemaValidation.Strategy) {
+            self.rule = rule
+            self.strategy = strategy
+        }
     }
 
     private let copy: RegistryCopy
-    private let idle: Lender<Idle> = Lender()
+    private let pool: PlanPool
 
-    init(_ copy: RegistryCopy) { self.copy = copy }
+    init(_ copy: RegistryCopy, _ pool: PlanPool) {
+        self.copy = copy
+        self.pool = pool
+    }
 
     /// Calls `body` with the rule of a batch's table, or with nil if no table checks the batch.
     ///
@@ -24,18 +34,21 @@ final class MergeChecks: Sendable {
         guard let table = check.table else { return try body(nil) }
         let strategy: SchemaValidation.Strategy = check.validation.valueStrategy
         let revision: Int = copy.figures.revision
-        let known: Idle? = idle.take(for: check.topicID).flatMap {
-            $0.rule.table == table && $0.strategy == strategy ? $0 : nil
+        var known: Idle? = pool.take(of: check.topicID) { (_: Idle) in true }
+        if known?.rule.table != table || known?.strategy != strategy {
+            known = MergeRule(of: check.topicName, table, strategy).map { Idle($0, strategy) }
         }
-        guard let rule = known?.rule ?? MergeRule(of: check.topicName, table, strategy) else {
-            return try body(nil)
+        guard let known else { return try body(nil) }
+        if hasCaughtUp || known.answers?.hold(at: revision, in: copy.recordSchemas) != true {
+            let answers: RegistryAnswers = RegistryAnswers(at: revision)
+            known.answers = answers
+            known.rule.use(copy.recordSchemas.noting(in: answers))
         }
-        if hasCaughtUp || known?.revision != revision { rule.use(copy.recordSchemas) }
-        if !hasCaughtUp { rule.expireSchemas() }
+        if !hasCaughtUp { known.rule.expireSchemas() }
         defer {
-            idle.giveBack(
-                Idle(rule: rule, strategy: strategy, revision: revision), for: check.topicID)
+            let byteCount: Int = known.rule.shrink() + (known.answers?.byteCount ?? 0)
+            pool.keep(known, of: check.topicID, byteCount: byteCount)
         }
-        return try body(rule)
+        return try body(known.rule)
     }
 }

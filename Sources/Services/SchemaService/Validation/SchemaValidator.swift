@@ -4,6 +4,7 @@ import ClusterMetadata
 package import Configuration
 import Encoding
 package import KafkaProtocol
+import KeyedTables
 import LakeColumns
 import MergeEngines
 import Scheduling
@@ -71,8 +72,9 @@ package final class SchemaValidator: Sendable {
         self.runner = runner
         self.alerts = alerts
         self.memory = memory
-        mergeChecks = MergeChecks(copy)
-        rowChecks = RowChecks(copy)
+        let checks: PlanPool = PlanPool(memory, context.memory)
+        mergeChecks = MergeChecks(copy, checks)
+        rowChecks = RowChecks(copy, checks)
         maxBytes = context.memory.ceiling / 16
         lanes = (
             TopicQueues(.serial, context.execution),

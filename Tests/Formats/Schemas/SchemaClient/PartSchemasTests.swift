@@ -3,6 +3,7 @@ import Encoding
 import SchemaClient
 import SchemaFormats
 import SchemaRegistry
+import Syscalls
 import Testing
 
 struct PartSchemasTests {
@@ -82,9 +83,10 @@ struct PartSchemasTests {
 
     @Test func `the shared cache gives nobody a schema without the right to read it`() throws {
         let server = Server()
-        let cache = SchemaCache()
+        let byteCount = Lock(0)
+        let cache = SchemaCache { change in byteCount.withLock { $0 += change } }
         _ = try SchemaCatalog(RegistryClient(server), cache: cache).schema(.id(4), near: "t-key")
-        #expect(cache.memory > 0)
+        #expect(byteCount.withLock { $0 } > 0)
         server.topic.permissions = { $0.topic == "t" }
         #expect(throws: RegistryError.self) {
             try SchemaCatalog(RegistryClient(server), cache: cache).schema(.id(4), near: "t-key")
