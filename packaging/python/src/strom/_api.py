@@ -37,6 +37,8 @@ def call(url: str, query: Mapping[str, object], body: Optional[bytes], headers: 
         except urllib.error.HTTPError as error:
             with error:
                 reason: str = reason_in(error.read())
+            if error.code in (414, 431):
+                reason = "the filter or the list of columns is too long for a URL, which has at most 32 KiB"
             if error.code == 503 and "is being searched" in reason:
                 deadline = time.monotonic() + timeout
             elif error.code not in (429, 503) or time.monotonic() >= deadline:

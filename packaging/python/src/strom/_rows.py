@@ -19,6 +19,8 @@ Bound = Union[None, datetime, int, Mapping[int, int]]
 
 #: These say why a row is in an answer, and are read only if they are named.
 _OF_ANSWERS = ("__change", "__change_offset", "__change_timestamp", "__lookup")
+#: A longer filter goes into the body of a call, because a URL may not hold it.
+_MAX_FILTER_IN_URL = 4096
 
 
 def read(url: Optional[str] = None, topic: str = "", *, columns: Optional[Sequence[str]] = None, filter: str = "", stream: bool = False,
@@ -110,12 +112,16 @@ class _Reader:
         self.table: Dict[str, Any] = json.loads(self._call("table", query)[0])
         self._warnings: Dict[str, None] = dict.fromkeys(self.table.get("warnings", []))
 
-    def _call(self, path: str, query: Mapping[str, object]) -> Tuple[bytes, Mapping[str, str]]:
-        return call(f"{self._url}/{path}", query, None, self._broker.headers, self._timeout, context=self._broker.context)
+    def _call(self, path: str, query: Mapping[str, object], body: Optional[bytes] = None) -> Tuple[bytes, Mapping[str, str]]:
+        headers: Mapping[str, str] = {**self._broker.headers, "Content-Type": "application/json"} if body else self._broker.headers
+        return call(f"{self._url}/{path}", query, body, headers, self._timeout, context=self._broker.context)
 
     def rows(self, columns: Optional[Sequence[str]], condition: str, only_current: bool, end: Bound) -> Iterator[Any]:
         """Yields at least one table for each partition; without `columns`, each has all that the broker knows by then."""
-        query: Dict[str, object] = {"filter": condition} if columns is None else {"filter": condition, "columns": self._listed(columns)}
+        body: Optional[bytes] = json.dumps({"filter": condition}).encode() if len(condition.encode()) > _MAX_FILTER_IN_URL else None
+        query: Dict[str, object] = {} if body else {"filter": condition}
+        if columns is not None:
+            query["columns"] = self._listed(columns)
         numbers = [each["partition"] for each in self.table["partitions"]]
         for bound in self._start, end:
             if isinstance(bound, Mapping) and not all(number in numbers for number in bound):
@@ -132,7 +138,7 @@ class _Reader:
             if all(bound is None or isinstance(bound, datetime) for bound in (self._start, end)):
                 names = ["logVersion"] if self.table["key"] else ["logVersion", "origin"]
                 wanted.update({name: partition[name] for name in names if partition.get(name)})
-            for page, count in self._pages(number, wanted):
+            for page, count in self._pages(number, wanted, body):
                 skipped += count
                 yield page.select([name for name in page.column_names if name not in _OF_ANSWERS] if columns is None else list(columns))
         if skipped:
@@ -146,16 +152,16 @@ class _Reader:
         is_long = len(urllib.parse.quote(",".join(names))) > 6000
         return ",".join(dict.fromkeys("*" if is_long and name in of_value else _spelled(name) for name in names))
 
-    def _pages(self, partition: int, wanted: Mapping[str, object]) -> Iterator[Tuple[Any, int]]:
+    def _pages(self, partition: int, wanted: Mapping[str, object], body: Optional[bytes]) -> Iterator[Tuple[Any, int]]:
         """Yields each page with the number of rows that it has skipped."""
         query = {"topicId": self.table["topicId"], "badRecords": self._bad_records, "maxWaitMs": 500, **self._variants, **wanted}
         if "deletions" in self.table:
             query["revision"] = self.table["deletions"]["revision"]
         while True:
-            body, told = self._call(f"partitions/{partition}/rows", query)
+            page, told = self._call(f"partitions/{partition}/rows", query, body)
             if told.get("Strom-Warning"):
                 self._warnings[told["Strom-Warning"]] = None
-            yield self.arrow.ipc.open_stream(body).read_all(), int(told["Strom-Skipped-Rows"])
+            yield self.arrow.ipc.open_stream(page).read_all(), int(told["Strom-Skipped-Rows"])
             query.update({"from": int(told["Strom-Next-Offset"]), "logVersion": told["Strom-Log-Version"]})
             if query["from"] >= query["to"]:
                 return

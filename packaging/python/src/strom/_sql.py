@@ -54,9 +54,16 @@ def sql(url: Optional[str] = None, query: str = "", *, parameters: Union[None, S
             if registered.setdefault(topic.lower(), topic) != topic:
                 raise ValueError(f"DuckDB cannot tell the topics {registered[topic.lower()]} and {topic} apart")
             condition = pushed_filter(database, nodes, table, parameters or ())
-            database.register(topic, read(url, topic, columns=_columns(table, named), filter=condition, bad_records=bad_records,
-                                          headers=headers, timeout=timeout, user=user, password=password, profile=profile,
-                                          variants="json" if "variant" in table["columns"][0] else "binary"))
+            options: Dict[str, Any] = {"columns": _columns(table, named), "bad_records": bad_records, "headers": headers, "timeout": timeout,
+                                       "user": user, "password": password, "profile": profile,
+                                       "variants": "json" if "variant" in table["columns"][0] else "binary"}
+            try:
+                database.register(topic, read(url, topic, filter=condition, **options))
+            except ApiError as error:
+                # The filter is beyond a limit of the broker.
+                if not condition or error.status not in (400, 405, 413):
+                    raise
+                database.register(topic, read(url, topic, **options))
         try:
             return database.sql(query, params=parameters).to_arrow_table()
         except duckdb.CatalogException as error:
@@ -64,10 +71,15 @@ def sql(url: Optional[str] = None, query: str = "", *, parameters: Union[None, S
 
 
 def _nodes(tree: Any) -> Iterator[Dict[str, Any]]:
-    if isinstance(tree, dict):
-        yield tree
-    for child in tree.values() if isinstance(tree, dict) else tree if isinstance(tree, list) else ():
-        yield from _nodes(child)
+    """All objects in the tree, except for constants, of which a list can have thousands."""
+    rest: List[Any] = [tree]
+    while rest:
+        node = rest.pop()
+        if isinstance(node, list):
+            rest += node
+        elif isinstance(node, dict) and node.get("class") != "CONSTANT":
+            yield node
+            rest += node.values()
 
 
 def _columns(table: Mapping[str, Any], named: Set[str]) -> List[str]:

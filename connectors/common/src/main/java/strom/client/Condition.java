@@ -22,10 +22,13 @@ public final class Condition extends Value implements Serializable {
 
     public static final Condition ALWAYS = of("");
 
-    /** The broker's limits are 4,096 bytes and 32 levels, and the text must fit into a URL. */
-    private static final int MAX_BYTES = 3000;
+    /** The broker takes no longer text, and no more than 32 levels. */
+    private static final int MAX_LENGTH = 1 << 20;
 
-    private static final int MAX_GROUPS = 30;
+    private static final int MAX_DEPTH = 30;
+
+    /** A longer text goes into the body of a call. */
+    private static final int MAX_BYTES_IN_URL = 3000;
 
     public final String text;
 
@@ -38,9 +41,23 @@ public final class Condition extends Value implements Serializable {
     /** In milliseconds; no upper bound helps, since a record of any time may come later. */
     public final long minTime;
 
-    public Condition(
-            String text, Set<Long> partitions, long minOffset, long maxOffset, long minTime) {
+    /** The name of the field if the text is only {@code =} or {@code in} for it, and else null. */
+    private final String listed;
+
+    /** How deeply its groups are nested. */
+    private final int depth;
+
+    private Condition(
+            String text,
+            String listed,
+            int depth,
+            Set<Long> partitions,
+            long minOffset,
+            long maxOffset,
+            long minTime) {
         this.text = text;
+        this.listed = listed;
+        this.depth = depth;
         this.partitions = partitions;
         this.minOffset = minOffset;
         this.maxOffset = maxOffset;
@@ -53,12 +70,17 @@ public final class Condition extends Value implements Serializable {
     }
 
     private static Condition of(String text) {
-        return new Condition(fits(text) ? text : "", null, 0, Long.MAX_VALUE, 0);
+        return of(text, null);
     }
 
-    private static boolean fits(String text) {
-        return text.getBytes(UTF_8).length <= MAX_BYTES
-                && text.chars().filter(letter -> letter == '(').count() <= MAX_GROUPS;
+    private static Condition of(String text, String listed) {
+        return text.length() <= MAX_LENGTH
+                ? new Condition(text, listed, 0, null, 0, Long.MAX_VALUE, 0)
+                : ALWAYS;
+    }
+
+    boolean fitsIntoUrl() {
+        return text.length() <= MAX_BYTES_IN_URL && text.getBytes(UTF_8).length <= MAX_BYTES_IN_URL;
     }
 
     static String name(TableField field) {
@@ -83,8 +105,9 @@ public final class Condition extends Value implements Serializable {
             return ALWAYS;
         }
         String text = name(field) + " " + sign + " " + literal;
+        String listed = sign.equals("=") ? name(field) : null;
         if (sign.equals("<>") || !(value instanceof Long)) {
-            return of(text);
+            return of(text, listed);
         }
         long number = (Long) value;
         long least = sign.contains("<") ? 0 : Math.max(0, number + (sign.equals(">") ? 1 : 0));
@@ -95,6 +118,8 @@ public final class Condition extends Value implements Serializable {
         boolean isOffset = field.equals(TableField.OFFSET);
         return new Condition(
                 text,
+                listed,
+                0,
                 field.equals(TableField.PARTITION) && sign.equals("=") ? Set.of(number) : null,
                 isOffset ? least : 0,
                 isOffset ? most : Long.MAX_VALUE,
@@ -130,8 +155,15 @@ public final class Condition extends Value implements Serializable {
                 partitions == null
                         ? other.partitions
                         : partitions.stream().filter(other::admits).collect(Collectors.toSet());
+        int levels =
+                text.isEmpty() || other.text.isEmpty()
+                        ? depth + other.depth
+                        : Math.max(depthInGroup(), other.depthInGroup());
+        boolean fits = both.length() <= MAX_LENGTH && levels <= MAX_DEPTH;
         return new Condition(
-                fits(both) ? both : text,
+                fits ? both : text,
+                text.isEmpty() ? other.listed : other.text.isEmpty() || !fits ? listed : null,
+                fits ? levels : depth,
                 shared,
                 Math.max(minOffset, other.minOffset),
                 Math.min(maxOffset, other.maxOffset),
@@ -139,22 +171,44 @@ public final class Condition extends Value implements Serializable {
     }
 
     public Condition or(Condition other) {
-        String either = text + " or " + other.text;
+        // The broker tests a list at once, and each other alternative by itself.
+        boolean isList = listed != null && listed.equals(other.listed);
+        String either =
+                isList
+                        ? listed + " in (" + constants() + "," + other.constants() + ")"
+                        : text + " or " + other.text;
+        boolean isKept = !text.isEmpty() && !other.text.isEmpty() && either.length() <= MAX_LENGTH;
         Set<Long> all =
                 partitions == null || other.partitions == null
                         ? null
                         : Stream.concat(partitions.stream(), other.partitions.stream())
                                 .collect(Collectors.toSet());
         return new Condition(
-                text.isEmpty() || other.text.isEmpty() || !fits(either) ? "" : either,
+                isKept ? either : "",
+                isKept && isList ? listed : null,
+                isKept ? Math.max(depth, other.depth) : 0,
                 all,
                 Math.min(minOffset, other.minOffset),
                 Math.max(maxOffset, other.maxOffset),
                 Math.min(minTime, other.minTime));
     }
 
+    private String constants() {
+        return text.startsWith(" = ", listed.length())
+                ? text.substring(listed.length() + " = ".length())
+                : text.substring(listed.length() + " in (".length(), text.length() - 1);
+    }
+
+    private boolean needsGroup() {
+        return listed == null && text.contains(" or ");
+    }
+
     private String grouped() {
-        return text.contains(" or ") ? "(" + text + ")" : text;
+        return needsGroup() ? "(" + text + ")" : text;
+    }
+
+    private int depthInGroup() {
+        return depth + (needsGroup() ? 1 : 0);
     }
 
     boolean admits(long partition) {

@@ -1,6 +1,8 @@
 package strom.client;
 
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 
 /** Reads a range of a partition, page by page. One thread at a time may use it. */
@@ -41,11 +43,15 @@ public final class PageReader {
         }
     }
 
+    /** The statuses with which a broker refuses a filter that is beyond its limits. */
+    private static final Set<Integer> REFUSALS_OF_FILTERS = Set.of(400, 405, 413);
+
     private final RowScan scan;
     private final Api api;
     private final SplitMembers splits;
     private final String origin;
     private RowRange range;
+    private Condition filter;
     private String leader = "";
 
     public PageReader(RowScan scan, RowRange range) {
@@ -60,6 +66,7 @@ public final class PageReader {
         this.origin = origin;
         this.scan = scan;
         this.range = range;
+        filter = scan.condition;
         api = scan.table.api();
         splits = new SplitMembers(scan.table);
     }
@@ -82,7 +89,7 @@ public final class PageReader {
     }
 
     private Page read(int maxWaitMs) {
-        Api.Answer answer = api.send("GET", path(maxWaitMs), null, leader);
+        Api.Answer answer = ask(maxWaitMs);
         UnaryOperator<String> header =
                 name ->
                         answer.headers
@@ -109,6 +116,23 @@ public final class PageReader {
                 List.of());
     }
 
+    private Api.Answer ask(int maxWaitMs) {
+        if (filter.fitsIntoUrl()) {
+            String query = "&filter=" + Api.escape(filter.text);
+            return api.send("GET", path(maxWaitMs) + query, null, leader);
+        }
+        try {
+            return api.send("POST", path(maxWaitMs), Map.of("filter", filter.text), leader);
+        } catch (StromException error) {
+            if (!REFUSALS_OF_FILTERS.contains(error.status())) {
+                throw error;
+            }
+            // The engine checks its filters again.
+            filter = Condition.ALWAYS;
+            return ask(maxWaitMs);
+        }
+    }
+
     private String path(int maxWaitMs) {
         // A small limit needs only a few records, though some offsets are markers.
         boolean isLimited = !scan.table.isKeyed() && scan.limit < Integer.MAX_VALUE;
@@ -118,7 +142,7 @@ public final class PageReader {
                 + "/partitions/"
                 + range.partition
                 + "/rows"
-                + scan.query(scan.fields, scan.condition, range.planId)
+                + scan.query(scan.fields, range.planId)
                 + "&to="
                 + to
                 + "&maxWaitMs="

@@ -56,7 +56,7 @@ public final class RowLookup implements Serializable {
         path =
                 Api.topicPath(scan.table.topic())
                         + "/lookups"
-                        + scan.query(fields, Condition.ALWAYS);
+                        + scan.query(fields);
     }
 
     public RowScan scan() {

@@ -219,11 +219,11 @@ public final class RowScan extends Value implements Serializable {
      * The parameters of a call that returns these columns. Engines check their filters again, so
      * the columns include those of the filter.
      */
-    String query(List<TableField> columns, Condition filter) {
-        return query(columns, filter, table.id());
+    String query(List<TableField> columns) {
+        return query(columns, table.id());
     }
 
-    String query(List<TableField> columns, Condition filter, String planId) {
+    String query(List<TableField> columns, String planId) {
         String names =
                 columns.stream()
                         .map(field -> field.path)
@@ -253,9 +253,7 @@ public final class RowScan extends Value implements Serializable {
                 + (options.skipsBadRecords ? "skip" : "fail")
                 + (twins.isEmpty() ? "" : "&twins=" + Api.escape(twins))
                 + "&columns="
-                + Api.escape(names).replace("%2C", ",")
-                + "&filter="
-                + Api.escape(filter.text);
+                + Api.escape(names).replace("%2C", ",");
     }
 
     /** The same scan with one more field at the end. */

@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
 
 /**
  * Collects the partitions of the lake table that get new rows, and gives the filter of all their
- * rows. A filter has room for few values, so neighbouring periods and numbers become one range.
+ * rows. A filter has limited room, so neighbouring periods and numbers become one range.
  */
 final class WrittenPartitions implements Serializable {
     private static final long serialVersionUID = 1L;

@@ -1,6 +1,7 @@
 package strom.client;
 
 import static org.junit.Assert.assertEquals;
+import static org.junit.Assert.assertFalse;
 import static org.junit.Assert.assertNull;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -9,6 +10,7 @@ import org.junit.Test;
 
 import java.util.List;
 import java.util.Set;
+import java.util.stream.IntStream;
 
 public class ConditionTest {
     private static Condition name(String value) {
@@ -36,8 +38,40 @@ public class ConditionTest {
     @Test
     public void anAlternativeIsGroupedInsideAConjunction() {
         assertEquals(
-                "(\"__partition\" = 1 or \"__partition\" = 2) and \"__offset\" > 3",
-                partition(1).or(partition(2)).and(offset(">", 3)).text);
+                "(\"__partition\" = 1 or \"__offset\" = 9) and \"__offset\" > 3",
+                partition(1).or(offset("=", 9)).and(offset(">", 3)).text);
+    }
+
+    @Test
+    public void alternativeValuesOfAFieldBecomeAList() {
+        Condition list = name("a").or(name("b or c")).or(name("(d)").or(name("e")));
+        assertEquals(
+                "\"to\".\"name\" in ('a','b or c','(d)','e') and \"__offset\" > 3",
+                list.and(offset(">", 3)).text);
+        assertEquals(list.text + " or \"__offset\" = 1", list.or(offset("=", 1)).text);
+        assertEquals(
+                "\"__offset\" = 1 and \"__offset\" = 2 or \"__offset\" = 3",
+                offset("=", 1).and(offset("=", 2)).or(offset("=", 3)).text);
+    }
+
+    @Test
+    public void aListOfTenThousandValuesIsKeptAndGoesIntoTheBody() {
+        Condition list =
+                IntStream.range(0, 10_000)
+                        .mapToObj(number -> name("t" + number))
+                        .reduce(Condition::or)
+                        .orElseThrow();
+        assertEquals(10_000, list.text.split(",").length);
+        assertFalse(list.fitsIntoUrl());
+    }
+
+    @Test
+    public void aConditionThatIsNestedTooDeeplyIsWeakened() {
+        Condition deep = offset(">", 0);
+        for (int level = 0; level < 100; level++) {
+            deep = deep.or(partition(level)).and(offset("<", level));
+        }
+        assertEquals(30, deep.text.indexOf('"'));
     }
 
     @Test
@@ -48,9 +82,9 @@ public class ConditionTest {
 
     @Test
     public void aTextWithTooManyBytesIsWeakened() {
-        Condition large = name("é".repeat(1000));
-        assertEquals(large, large.and(name("ü".repeat(1000))));
-        assertEquals(Condition.ALWAYS, large.or(name("ü".repeat(1000))));
+        Condition large = name("é".repeat(600_000));
+        assertEquals(large, large.and(name("ü".repeat(600_000))));
+        assertEquals(Condition.ALWAYS, large.or(name("ü".repeat(600_000))));
     }
 
     @Test

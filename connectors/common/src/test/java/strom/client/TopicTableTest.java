@@ -30,7 +30,7 @@ public class TopicTableTest {
     }
 
     private static boolean asksForTwins(TopicTable table, List<TableField> fields) {
-        return scan(table).query(fields, Condition.ALWAYS).contains("twins=id");
+        return scan(table).query(fields).contains("twins=id");
     }
 
     @Test
