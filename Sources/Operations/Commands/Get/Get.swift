@@ -42,7 +42,7 @@ struct Get: ParsableCommand {
     var topic: String
 
     @Argument(help: ArgumentHelp("The keys.", valueName: "key"))
-    var keys: [String] = []
+    var packedKeys: [String] = []
 
     @Option(help: ArgumentHelp("Print all records whose keys begin with this.", valueName: "text"))
     var prefix: String?
@@ -95,17 +95,37 @@ struct Get: ParsableCommand {
     @OptionGroup var decoding: DecodingOptions
     @OptionGroup var options: ClientOptions
 
+    /// Joins neighbouring keys of a command line by a zero byte, which no argument can have.
+    ///
+    /// ArgumentParser copies a list for each value that it appends, so its time grows with the square of their number.
+    static func packingKeys(in arguments: [String]) -> [String] {
+        var packed: [String] = []
+        var hasOptions: Bool = true
+        var wordCount: Int = 0
+        for argument in arguments {
+            wordCount = hasOptions && argument.hasPrefix("-") ? 0 : wordCount + 1
+            if argument == "--" { hasOptions = false }
+            // Only the command's name or an option's value, and then the topic, can come before a key.
+            if wordCount > 3 {
+                packed[packed.count - 1] += "\0" + argument
+            } else {
+                packed.append(argument)
+            }
+        }
+        return packed
+    }
+
     func validate() throws {
-        guard keys.isEmpty == [prefix, by?.key, from, to].contains(where: { $0 != nil }),
+        guard packedKeys.isEmpty == [prefix, by?.key, from, to].contains(where: { $0 != nil }),
             prefix == nil || by == nil
         else {
             throw ValidationError(
                 "Name keys, or search with --from, --to, and either --prefix or --by.")
         }
-        if let count, count < 1 || !keys.isEmpty {
+        if let count, count < 1 || !packedKeys.isEmpty {
             throw ValidationError("--count needs --prefix, --by or a range, and a number above 0.")
         }
-        guard keyFormat != .schema || !keys.isEmpty else {
+        guard keyFormat != .schema || !packedKeys.isEmpty else {
             throw ValidationError("--key-format schema needs whole keys.")
         }
         guard keyFormat == .schema || keySchemaId == nil else {
@@ -119,7 +139,7 @@ struct Get: ParsableCommand {
     }
 
     private func printer() throws -> RecordPrinter {
-        try RecordPrinter(format: format ?? (keys.isEmpty ? "%k\\t%s\\n" : "%s\\n"))
+        try RecordPrinter(format: format ?? (packedKeys.isEmpty ? "%k\\t%s\\n" : "%s\\n"))
     }
 
     func run() throws {
@@ -140,6 +160,9 @@ struct Get: ParsableCommand {
     }
 
     private func lookUp() throws {
+        let keys: [String] = packedKeys.flatMap {
+            $0.utf8.split(separator: 0, omittingEmptySubsequences: false)
+        }.map { String(decoding: $0, as: UTF8.self) }
         let client = try options.client()
         let printer = try printer()
         let decoder = try decoding.decoder(options, client, keyFormat: keyFormat?.format)

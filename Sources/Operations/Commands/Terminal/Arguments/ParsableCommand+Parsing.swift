@@ -6,7 +6,8 @@ extension ParsableCommand {
         let words = CommandWords(root: self)
         let arguments = words.translated(arguments)
         try words.check(arguments)
-        return try parseAsRoot(
-            OptionTranslator.translated(try KafkaEntities.translated(arguments), by: words))
+        let own: [String] = try OptionTranslator.translated(
+            try KafkaEntities.translated(arguments), by: words)
+        return try parseAsRoot(own.first == "get" ? Get.packingKeys(in: own) : own)
     }
 }
