@@ -7,7 +7,7 @@ package final class FieldList {
     package private(set) var paths: [FieldPath] = []
 
     package init(_ text: String) throws(FilterError) {
-        var reader = try FilterReader(text)
+        var reader = try FilterReader(text, maxBytes: FilterReader.maxTokenBytes)
         repeat {
             guard paths.count < FilterReader.maxFields else {
                 throw reader.error("a list has at most \(FilterReader.maxFields) fields")

@@ -22,7 +22,7 @@ package final class Filter {
     package let paths: [FieldPath]
     private let texts: Unescaper = Unescaper()
     private var stepsLeft: Int = 0
-    /// The memory to reserve for its compiled patterns: 1 MiB for each.
+    /// The memory to reserve for its constants and its compiled patterns.
     package let byteCount: Int
     private let flat: FlatCondition
 
@@ -45,8 +45,8 @@ package final class Filter {
         }
         flat = FlatCondition(condition)
         paths = parser.paths
-        byteCount = (flat.patterns.count + (search.isEmpty ? 0 : 1)) * TextPattern.maxBytes
-        let reader = try FilterReader(search)
+        byteCount = flat.byteCount + (search.isEmpty ? 0 : TextPattern.maxBytes)
+        let reader = try FilterReader(search, maxBytes: FilterReader.maxTokenBytes)
         self.search =
             search.isEmpty ? nil : TextPattern(containing: Array(search.utf8), inAnyCase: true)
         guard search.isEmpty || self.search != nil else { throw reader.error("it is too long") }
@@ -131,22 +131,49 @@ package final class Filter {
         _ text: RawSpan, _ encoding: FieldEncoding, in orders: ClosedRange<Int>,
         with literals: Range<Int>
     ) -> Bool {
-        let own = DecimalNumber(text)
-        guard spend(literals.count * (own == nil ? 1 : text.byteCount)) else { return false }
-        for index in literals {
-            let literal = flat.literals[index]
-            let order: Int? =
-                switch (literal.number, encoding) {
-                case (nil, _): Self.order(of: text, encoding, to: literal)
-                case (_, .stored(isNumber: false)): nil
-                case (_, .infinity(let sign)): sign
-                case (_, .number(let value)):
-                    literal.short.map { value < $0 ? -1 : value > $0 ? 1 : 0 }
-                case (let number?, _): own?.order(to: number)
-                }
-            if let order, orders.contains(order) { return true }
+        let own: DecimalNumber? = DecimalNumber(text)
+        guard literals.count > 1 else {
+            return compares(text, own, encoding, in: orders, with: literals.lowerBound)
+        }
+        // Only `in` has several literals, so the question is whether one is equal.
+        guard spend(text.byteCount) else { return false }
+        let meaning: UInt64? =
+            switch encoding {
+            case .number(let value): flat.listed.hash(of: value)
+            case .instant(let time), .timeOfDay(let time): flat.listed.hash(of: time)
+            case .text, .json, .infinity, .stored: nil
+            }
+        let hashes: InlineArray<3, UInt64?> = [
+            flat.listed.hash(of: text), own.map { flat.listed.hash(of: $0) }, meaning,
+        ]
+        for index in hashes.indices {
+            guard let hash = hashes[index] else { continue }
+            let isListed: Bool = flat.listed.contains(hash) {
+                spend(1) && literals.contains($0)
+                    && compares(text, own, encoding, in: orders, with: $0)
+            }
+            if isListed { return true }
         }
         return false
+    }
+
+    /// Compares a value, which is the number `own` if it is any, with one literal.
+    @inline(always) private func compares(
+        _ text: RawSpan, _ own: DecimalNumber?, _ encoding: FieldEncoding,
+        in orders: ClosedRange<Int>, with position: Int
+    ) -> Bool {
+        guard spend(own == nil ? 1 : text.byteCount) else { return false }
+        let literal: Literal = flat.literals[position]
+        let order: Int? =
+            switch (literal.number, encoding) {
+            case (nil, _): Self.order(of: text, encoding, to: literal)
+            case (_, .stored(isNumber: false)): nil
+            case (_, .infinity(let sign)): sign
+            case (_, .number(let value)):
+                literal.short.map { value < $0 ? -1 : value > $0 ? 1 : 0 }
+            case (let number?, _): own?.order(to: number)
+            }
+        return order.map(orders.contains) ?? false
     }
 
     /// Compares a value with a quoted literal; identical text is always equal, even if it is more precise than the column.

@@ -8,6 +8,10 @@ import Parquet
 struct ColumnDialect: FilterParser {
     var reader: FilterReader
     let find: (ColumnName) throws -> LeveledField
+    private(set) var conditionCount: Int = 0
+
+    /// Each condition is a pass over its column.
+    private static let maxConditions: Int = 1024
 
     static let equatesNull: Bool = false
     static let allowsNotAsName: Bool = true
@@ -17,10 +21,15 @@ struct ColumnDialect: FilterParser {
     func ordering(
         of column: LeveledField, in orders: ClosedRange<Int>, _ literals: [ColumnFilter.Literal]
     ) -> ColumnFilter {
-        .order(column, orders, literals, true)
+        .order(column, orders, ColumnFilter.Literals(literals), true)
     }
 
     mutating func readSubject() throws -> LeveledField {
+        conditionCount += 1
+        guard conditionCount <= Self.maxConditions else {
+            throw reader.error(
+                "a filter has at most \(Self.maxConditions) conditions; `in (...)` counts as one")
+        }
         var names: [String] = []
         repeat {
             names.append(String(decoding: try reader.name(), as: UTF8.self))

@@ -11,8 +11,8 @@ package indirect enum ColumnFilter: FilterTree {
     case all([ColumnFilter])
     case any([ColumnFilter])
     case isNull(LeveledField, Bool)
-    /// Whether comparing the value with one of the literals gives a result (-1, 0 or 1) in the range.
-    case order(LeveledField, ClosedRange<Int>, [Literal], Bool)
+    /// Whether comparing the value with one of the literals gives a result (-1, 0 or 1) in the range; for a list that is 0.
+    case order(LeveledField, ClosedRange<Int>, Literals, Bool)
     case like(LeveledField, TextPattern, Bool)
 
     /// A value is so large that a pattern could take many seconds for it.
@@ -26,6 +26,37 @@ package indirect enum ColumnFilter: FilterTree {
         case integer(Int128, isExact: Bool)
         case floating(Double)
         case bytes([UInt8])
+    }
+
+    /// The one literal of a comparison, or those of a list.
+    package struct Literals: ExpressibleByArrayLiteral {
+        package let all: [Literal]
+        /// Nil for a single one.
+        fileprivate private(set) var index: ConstantIndex?
+        /// About the memory of a list.
+        fileprivate private(set) var byteCount: Int = 0
+
+        /// All must have the type of one column.
+        package init(_ all: [Literal]) {
+            self.all = all
+            guard all.count > 1 else { return }
+            var index: ConstantIndex = ConstantIndex(capacity: all.count)
+            for (position, literal) in all.enumerated() {
+                switch literal {
+                case .integer(_, isExact: false): break
+                case .integer(let number, _): index.add(index.hash(of: number), at: position)
+                case .floating(let number): index.add(index.hash(of: number), at: position)
+                case .bytes(let bytes):
+                    index.add(index.hash(of: unsafe bytes.span.bytes), at: position)
+                    byteCount += 32 + bytes.count
+                }
+            }
+            byteCount += index.byteCount + all.count * MemoryLayout<Literal>.stride
+            self.index = index
+        }
+
+        /// The same for literals that are written out.
+        package init(arrayLiteral all: Literal...) { self.init(all) }
     }
 
     /// Parses a filter; `find` returns the column of a name, whose errors pass through.
@@ -53,16 +84,17 @@ package indirect enum ColumnFilter: FilterTree {
             let lists: [[Literal]] = parts.compactMap { $0.fixedValues(ofField: id) }
             return lists.count == parts.count ? Array(lists.joined()) : nil
         case .order(let column, let orders, let literals, let wanted):
-            return column.field.id == id && orders == 0...0 && wanted ? literals : nil
+            return column.field.id == id && orders == 0...0 && wanted ? literals.all : nil
         case .isNull, .like: return nil
         }
     }
 
-    /// The memory to reserve for its compiled patterns.
+    /// The memory to reserve for its lists and its compiled patterns.
     package var byteCount: Int {
         switch self {
         case .all(let parts), .any(let parts): parts.reduce(0) { $0 + $1.byteCount }
-        case .isNull, .order: 0
+        case .isNull: 0
+        case .order(_, _, let literals, _): literals.byteCount
         case .like: TextPattern.maxBytes
         }
     }
@@ -92,8 +124,24 @@ package indirect enum ColumnFilter: FilterTree {
                 }
             }
         case .order(let column, let orders, let literals, let wanted):
+            let first: Literal = literals.all[0]
+            guard let index = literals.index else {
+                rows.test(column, into: &results) { values, start in
+                    (orders ~= first.order(of: values, at: start)) == wanted
+                }
+                break
+            }
             rows.test(column, into: &results) { values, start in
-                literals.contains { orders ~= $0.order(of: values, at: start) } == wanted
+                let hash: UInt64 =
+                    switch first {
+                    case .integer: index.hash(of: values.integer(at: start))
+                    case .floating: index.hash(of: values.floating(at: start))
+                    case .bytes:
+                        index.hash(
+                            of: values.bytes.extracting(start + 4..<values.end(ofValueAt: start)))
+                    }
+                return index.contains(hash) { literals.all[$0].order(of: values, at: start) == 0 }
+                    == wanted
             }
         case .like(let column, let pattern, let wanted):
             var steps: Int = 0

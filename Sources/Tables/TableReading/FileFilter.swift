@@ -1,4 +1,5 @@
 import Arrow
+import Encoding
 import Fields
 import LakeColumns
 import Parquet
@@ -14,6 +15,7 @@ import SchemaRegistry
 /// becomes null, except where a record is binary and names no schema, so that a new version gives its bytes another meaning.
 /// A record that could not be decoded always matters, since it may fail the query.
 struct FileFilter {
+    /// Its lists are sorted.
     private let filter: ColumnFilter
     /// The parts of a record whose decoded columns the query shows or tests.
     private let usedParts: [RecordPart]
@@ -42,7 +44,7 @@ struct FileFilter {
         func keepsMeaning(_ part: RecordPart) throws -> Bool {
             try table.modes[part] != .latest || table.isPlainJSON(part)
         }
-        self.filter = filter
+        self.filter = filter.withSortedLists
         usedParts = RecordPart.allCases.filter {
             table.columns[$0].contains { usedIDs.contains($0.id) }
         }
@@ -116,9 +118,27 @@ struct FileFilter {
                         && ($0 != 0 || file.partitionAdmits(literal.value, inField: field.id))
                 }
             }
+            var near: ArraySlice<ColumnFilter.Literal> = literals.all[...]
+            // A literal outside the bounds equals no value.
+            if orders == 0...0 {
+                if let lower { near = near[near.partitionPoint { $0.value < lower }...] }
+                if let upper { near = near[..<near.partitionPoint { $0.value <= upper }] }
+            }
             return wanted
-                ? literals.contains { results($0).contains(where: orders.contains) }
-                : !literals.contains { results($0).allSatisfy(orders.contains) }
+                ? near.contains { results($0).contains(where: orders.contains) }
+                : !near.contains { results($0).allSatisfy(orders.contains) }
+        }
+    }
+}
+
+extension ColumnFilter {
+    fileprivate var withSortedLists: ColumnFilter {
+        switch self {
+        case .all(let parts): .all(parts.map(\.withSortedLists))
+        case .any(let parts): .any(parts.map(\.withSortedLists))
+        case .order(let column, let orders, let literals, let wanted):
+            .order(column, orders, Literals(literals.all.sorted { $0.value < $1.value }), wanted)
+        case .isNull, .like: self
         }
     }
 }

@@ -55,11 +55,46 @@ struct FilterTests {
         #expect(verdicts == [true, false])
     }
 
+    @Test func `a filter has limits on its bytes and its listed constants`() {
+        let long = #expect(throws: FilterError.self) {
+            _ = try Filter(String(repeating: " ", count: (1 << 20) + 1)) { _ in nil }
+        }
+        #expect(long?.reason == "the limit is 1048576 bytes")
+        let many = #expect(throws: FilterError.self) {
+            _ = try Filter("a in (\(String(repeating: "1,", count: 50_000))1)") { _ in nil }
+        }
+        #expect(many?.reason == "the lists of a filter have at most 50000 constants")
+    }
+
+    @Test func `a list finds what one of its constants finds`() throws {
+        let zeros = String(repeating: "0", count: 45)
+        let constants = [
+            "0", "-0.0", "5", "5.0", "50e-1", "-5", "5.\(zeros)", "5\(zeros)", "5e45",
+            "5\(zeros)1", "5\(zeros)2", "18446744073709551616", "1e19", "0.1", "'5'", "'5.0'", "''",
+            "'tea'", "'more than eight'", "true", "'2026-12-01T10:00Z'",
+        ]
+        let values = constants.map { #"{"a": \#($0.replacing("'", with: "\"")), "b": 7}"# }
+        let others = (100..<200).map { "\($0)" }.joined(separator: ",")
+        func verdicts(_ text: String) throws -> [Bool?] {
+            let filter = try Filter(text) { _ in nil }
+            return try values.map {
+                try withRecord($0.utf8, filter: filter) { try $0.passes($1, at: $2, in: 3) }
+            }
+        }
+        for constant in constants {
+            let single = try verdicts("a = \(constant)")
+            #expect(single.contains(true))
+            #expect(try verdicts("a in (\(others), \(constant))") == single)
+            #expect(try verdicts("a in ('x', \(constant)) or b in (5, 'tea')") == single)
+        }
+    }
+
     @Test(arguments: [
         ("a", 2), ("ü = DE", 5), ("a = 'x", 5), ("(a = 1", 7), ("a = 1 b", 7),
         ("a = 1 and and", 11),
         ("a[-1] = 1", 3), ("a matches '('", 11), ("headers = 1", 1), ("timestamp > 'x'", 13),
-        (String(repeating: "(", count: 4000), 34), (String(repeating: " ", count: 5000), 4097),
+        (String(repeating: "(", count: 4000), 34),
+        ("a = '\(String(repeating: "x", count: 4097))'", 5),
         (String(repeating: "a=1 or ", count: 65), 449),
     ])
     func `a mistake has its position`(text: String, position: Int) {

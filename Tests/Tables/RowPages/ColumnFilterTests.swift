@@ -45,6 +45,9 @@ import Testing
         ("n = 0.5", []),
         ("n is null", [3]), ("not n is not null", [3]), ("n not in (0, 2)", [1]),
         ("not (n = 0 or s = 'té')", [2]), ("n = 0 or n = 1 and s = ''", [0]), ("not not >= 1", [0]),
+        ("n in (0.5, 1.0, 7)", [1]), ("n not in (0.5, 1.5)", [0, 1, 2]),
+        ("n >= 0 and \"not\" in (-0.0, 2e0)", [0, 2]), ("day in ('1970-01-02', '1970-01-09')", [1]),
+        ("s in ('té', 'te', 'teas', 'té')", [1]), ("s not in ('tea', '')", [1, 2]),
         ("n between 1 and 2", [1, 2]), ("n between 2 and 1", []),
         ("n not between 0.5 and 1.5", [0, 2]),
         ("day between '1970-01-01' and '1970-01-02' and n > 0", [1]),
@@ -61,12 +64,23 @@ import Testing
         ("n = null", 5), ("n = 'a'", 5), (#"s = "a""#, 5), ("n like '1'", 8), (#"s like "a""#, 8),
         ("n between 1 or 2", 13), ("s matches 'a'", 3),
         (String(repeating: "s like '' or ", count: 17), 216),
+        (String(repeating: "n=1 or ", count: 1025), 7169),
     ]
 
     @Test(arguments: mistakes)
     func `a mistake has its position`(text: String, position: Int) {
         let error = #expect(throws: FilterError.self) { try passing(text) }
         #expect(error?.position == position)
+    }
+
+    @Test func `a list of ten thousand constants finds its rows`() throws {
+        let words: [String?] = (0..<3000).map { "word number \($0)" }
+        let wanted = Array(stride(from: 0, to: 3000, by: 7))
+        let numbers = (0..<10_000).map { 7 * $0 }
+        let texts = numbers.map { "'word number \($0)'" }.joined(separator: ",")
+        #expect(try passing("s in (\(texts))", words: words) == wanted)
+        let digits = numbers.map { "\($0)" }.joined(separator: ",")
+        #expect(try passing("n in (\(digits))", words: words) == wanted)
     }
 
     @Test func `the error for an unknown column passes through`() {

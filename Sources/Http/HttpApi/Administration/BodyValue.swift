@@ -77,10 +77,16 @@ struct BodyValue {
     }
 
     func text() throws -> String {
-        guard let text = json?.string else { throw mustBe("a string") }
+        let text: String = try filter()
         guard text.utf8.count <= Self.maxTextBytes else {
             throw invalid("has more than \(Self.maxTextBytes) bytes")
         }
+        return text
+    }
+
+    /// The text of a filter, whose parser has the limits.
+    func filter() throws -> String {
+        guard let text = json?.string else { throw mustBe("a string") }
         return text
     }
 

@@ -29,6 +29,8 @@ final class ApiCall {
     let columns: ColumnsCache
     let hashes: HashCache
     private(set) var heldBytes: Int = 0
+    /// The parameters of the URL, and after ``takeFilterFromBody()`` the filter.
+    private(set) var query: QueryParameters
     private var wasAbandoned: Bool = false
     private var nextCheck: Instant = .now()
     /// Whether the call goes on after its endpoint has returned.
@@ -57,6 +59,7 @@ final class ApiCall {
         _ columns: ColumnsCache, _ hashes: HashCache, _ log: Log
     ) {
         self.request = request
+        query = QueryParameters(request.query)
         self.parameters = parameters
         self.client = client
         self.broker = broker
@@ -163,7 +166,11 @@ final class ApiCall {
     /// A random number that the parts of a streamed body share; nil for any other call.
     var streamNumber: Int? { request.parameters.first.flatMap { Int($0) } }
 
-    var query: QueryParameters { QueryParameters(request.query) }
+    /// Adds the body's member `filter` to the ``query``, for a read whose filter is too long for a URL.
+    func takeFilterFromBody() throws {
+        let filter: String = try BodyValue(body()).object(["filter"])["filter"].filter()
+        query = QueryParameters(request.query + [("filter", filter)])
+    }
 
     /// Parses the body as JSON, without rounding its numbers.
     func body() throws -> JSON {

@@ -6,6 +6,13 @@ extension Endpoint {
             Endpoint("GET", "/topics/{topic}/records", query: RecordQuery.names, pool: .scans) {
                 try RecordPages.answer($0)
             },
+            Endpoint(
+                "POST", "/topics/{topic}/records/search",
+                query: RecordQuery.names.filter { $0 != "filter" }, pool: .scans, changes: false
+            ) {
+                try $0.takeFilterFromBody()
+                return try RecordPages.answer($0)
+            },
             Endpoint("GET", one, query: RecordQuery.encodings, pool: .scans) {
                 try OneRecord($0).json()
             },

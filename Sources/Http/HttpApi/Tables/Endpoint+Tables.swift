@@ -35,6 +35,13 @@ extension Endpoint {
                 HttpAnswer(try TableReader(for: $0).read(PageRequest(of: $0)))
             },
             Endpoint(
+                "POST", "/topics/{topic}/partitions/{partition}/rows",
+                query: paged.filter { $0 != "filter" }, pool: .rows, changes: false
+            ) {
+                try $0.takeFilterFromBody()
+                return HttpAnswer(try TableReader(for: $0).read(PageRequest(of: $0)))
+            },
+            Endpoint(
                 "POST", "/topics/{topic}/lookups", query: read, pool: .lookups, changes: false,
                 isQuick: true
             ) {

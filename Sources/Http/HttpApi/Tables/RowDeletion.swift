@@ -44,7 +44,7 @@ struct RowDeletion {
         try call.require(.delete, onTopic: name)
         let body: BodyValue = try BodyValue(call.body()).object(
             truncates ? ["dryRun"] : ["filter", "all", "transaction", "dryRun"])
-        let filter: String? = try body["filter"].given?.text()
+        let filter: String? = try body["filter"].given?.filter()
         query = try RowQuery(
             placesWhere: filter,
             badRecords: call.query.choice("badRecords", of: [.fail, .skip], \.rawValue))

@@ -65,6 +65,10 @@ struct LakeDelete: ParsableCommand {
     private static let transactionMs: Int64 = 5000
 
     func validate() throws {
+        // Kafka's protocol would cut a longer one, which can change its meaning.
+        guard condition.utf8.count <= Int16.max else {
+            throw ValidationError("--where has at most \(Int16.max) bytes. Erase in several steps.")
+        }
         guard try FilterOptions.filter(condition).paths.isEmpty else { return }
         throw ValidationError(
             "--where needs a condition. To erase all rows, write --where 'partition >= 0'; "

@@ -99,6 +99,10 @@ struct TableApi {
     func describe() throws -> JSON { try json("GET", path("/table")) }
 
     private func refusal(in reply: HttpReply) -> any Error {
+        guard ![414, 431].contains(reply.status) else {
+            return Failure(
+                "the filter or the list of columns is too long for a URL, which has at most 32 KiB")
+        }
         let error: JSON? = JSON(reading: Array(reply.errorBody.utf8))?["error"]
         guard let message = error?["message"]?.string else {
             return Failure(

@@ -56,6 +56,9 @@ struct TableRead: ParsableCommand {
     @OptionGroup var registry: RegistryOption
     @OptionGroup var options: ClientOptions
 
+    /// The condition if it may not fit into a URL, where a byte can take three.
+    private var longCondition: String? { condition.flatMap { $0.utf8.count > 4096 ? $0 : nil } }
+
     func validate() throws {
         guard [csv || exact, aligned, options.json].count(where: { $0 }) <= 1 else {
             throw ValidationError("Only one of --csv or --exact, --aligned and --json can be used.")
@@ -80,6 +83,9 @@ struct TableRead: ParsableCommand {
                     "masked columns are left out, so loading these rows would clear them: \(masked.joined(separator: ", "))"
                 )
             }
+            let body: [UInt8]? = longCondition.map {
+                Array(JSON.object([("filter", .string($0))]).text.utf8)
+            }
             var skipped: Int64 = 0
             for partition in table["partitions"]?.items ?? [] {
                 var position: [(String, String)] = [("from", partition["startOffset"]?.text ?? "0")]
@@ -89,10 +95,10 @@ struct TableRead: ParsableCommand {
                 while printer.isEmpty || printer.rowCount < limit.map(Int.init) ?? .max {
                     let page: JSON = try printer.add(
                         page: api.bytes(
-                            "GET",
+                            body == nil ? "GET" : "POST",
                             api.path("/partitions/\(partition["partition"]?.text ?? "")/rows"),
                             query: query(for: partition, of: table, after: printer.rowCount)
-                                + position))
+                                + position, body: body))
                     warnings += (page["warnings"]?.items?.compactMap(\.string) ?? []).filter {
                         !warnings.contains($0)
                     }
@@ -132,7 +138,7 @@ struct TableRead: ParsableCommand {
             ("snapshotOffset", table["key"]?.items?.isEmpty == false ? end : nil),
             // An older broker neither describes Variants, nor takes the parameter.
             ("variants", table["columns"]?.items?.first?["variant"] == nil ? nil : "json"),
-            ("columns", columns), ("filter", condition),
+            ("columns", columns), ("filter", longCondition == nil ? condition : nil),
             ("badRecords", skipBadRecords ? "skip" : nil),
             ("limit", limit.map { "\(Int($0) - count)" }),
         ]

@@ -35,8 +35,34 @@ struct FlatCondition {
     private(set) var nodes: [Node] = []
     private(set) var literals: [Literal] = []
     private(set) var patterns: [TextPattern] = []
+    /// The literals of all lists, each by every meaning that it has.
+    private(set) var listed: ConstantIndex = ConstantIndex(capacity: 0)
 
-    init(_ condition: Condition) { _ = add([condition]) }
+    init(_ condition: Condition) {
+        _ = add([condition])
+        listed = ConstantIndex(capacity: literals.count)
+        for case .order(_, _, _, let list) in nodes where list.count > 1 {
+            for position in list { enter(literals[position], at: position) }
+        }
+    }
+
+    /// About its memory, with 1 MiB for each pattern.
+    var byteCount: Int {
+        literals.reduce(listed.byteCount + patterns.count * TextPattern.maxBytes) {
+            $0 + 2 * MemoryLayout<Literal>.stride + $1.bytes.count
+        }
+    }
+
+    private mutating func enter(_ literal: Literal, at position: Int) {
+        if let number = literal.number {
+            listed.add(listed.hash(of: number), at: position)
+        } else {
+            listed.add(listed.hash(of: unsafe literal.bytes.span.bytes), at: position)
+        }
+        if let short = literal.short { listed.add(listed.hash(of: short), at: position) }
+        if let time = literal.instant { listed.add(listed.hash(of: time), at: position) }
+        if let time = literal.timeOfDay { listed.add(listed.hash(of: time), at: position) }
+    }
 
     private mutating func add(_ conditions: [Condition]) -> Range<Int> {
         let added = conditions.map { node(for: $0) }

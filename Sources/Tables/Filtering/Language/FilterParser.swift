@@ -102,7 +102,10 @@ extension FilterParser {
         guard reader.take("in") else { return try readOwnTest(of: subject) }
         try reader.require("(")
         var constants: [Constant] = []
-        repeat { constants.append(try readConstant(for: subject)) } while reader.take(",")
+        repeat {
+            try reader.countListed()
+            constants.append(try readConstant(for: subject))
+        } while reader.take(",")
         try reader.require(")")
         return ordering(of: subject, in: 0...0, constants)
     }

@@ -1,3 +1,5 @@
+import Encoding
+
 /// A mistake in a filter or in a list of fields.
 package struct FilterError: Error, Equatable, CustomStringConvertible {
     package let reason: String
@@ -14,20 +16,25 @@ package struct FilterReader {
     /// The position after the last token, before its white space.
     private var end: Int = 0
     private var patternCount: Int = 0
+    private var listedCount: Int = 0
 
     /// The limit on nested conditions and on the levels of a path, which bounds the recursion.
     package static let maxDepth: Int = 32
     /// The limit on the fields of a filter or a list, which bounds the work for each record.
     package static let maxFields: Int = 64
     /// The limit on the text of a filter, which bounds the work of parsing it.
-    private static let maxTextBytes: Int = 4096
+    package static let maxTextBytes: Int = 1 << 20
+    /// The limit on a name, a constant, a pattern, a search and a list of fields, which bounds the work for each record.
+    static let maxTokenBytes: Int = 4096
+    /// The limit on the constants in all lists of a filter, which bounds their memory.
+    private static let maxListed: Int = 50_000
     /// The limit on patterns in one filter, which bounds the memory of their compiled programs.
     private static let maxPatterns: Int = 16
 
-    package init(_ text: String) throws(FilterError) {
+    package init(_ text: String, maxBytes: Int = maxTextBytes) throws(FilterError) {
         bytes = Array(text.utf8)
-        guard bytes.count <= Self.maxTextBytes else {
-            throw error("the limit is \(Self.maxTextBytes) bytes", at: Self.maxTextBytes)
+        guard bytes.count <= maxBytes else {
+            throw error("the limit is \(maxBytes) bytes", at: maxBytes)
         }
         advance(to: 0)
     }
@@ -55,11 +62,14 @@ package struct FilterReader {
 
     /// Consumes the token if it comes next; a word must match as a whole, in upper or lower case.
     package mutating func take(_ token: String) -> Bool {
-        let isWord = token.utf8.allSatisfy(Self.isInWord)
-        let rest = bytes[position...]
-        let next = isWord ? rest.prefix(while: Self.isInWord) : rest.prefix(token.utf8.count)
-        guard next.map(\.lowercased).elementsEqual(token.utf8) else { return false }
-        advance(to: next.endIndex)
+        var next: Int = position
+        for byte in token.utf8 {
+            guard next < bytes.count, bytes[next].lowercased == byte else { return false }
+            next += 1
+        }
+        guard next == bytes.count || !Self.isInWord(bytes[next]) || !Self.isInWord(bytes[next - 1])
+        else { return false }
+        advance(to: next)
         return true
     }
 
@@ -73,6 +83,7 @@ package struct FilterReader {
         if let name = try quoted(by: "\"`") { return name }
         let word = Array(nextWord.utf8)
         guard !word.isEmpty else { throw expected("a field") }
+        guard word.count <= Self.maxTokenBytes else { throw longToken }
         advance(to: position + word.count)
         return word
     }
@@ -82,16 +93,30 @@ package struct FilterReader {
         guard !isAtEnd, marks.utf8.contains(bytes[position]) else { return nil }
         let mark = bytes[position]
         var text: [UInt8] = []
-        var rest = bytes[(position + 1)...]
-        while let byte = rest.popFirst() {
-            if byte == mark, rest.first != mark {
-                advance(to: rest.startIndex)
+        var start: Int = position + 1
+        while let close = bytes[start...].firstIndex(of: mark) {
+            let isDoubled: Bool = close + 1 < bytes.count && bytes[close + 1] == mark
+            text += bytes[start..<(isDoubled ? close + 1 : close)]
+            guard text.count <= Self.maxTokenBytes else { throw longToken }
+            guard isDoubled else {
+                advance(to: close + 1)
                 return text
             }
-            if byte == mark { rest.removeFirst() }
-            text.append(byte)
+            start = close + 2
         }
         throw error("this quote is not closed")
+    }
+
+    private var longToken: FilterError {
+        error("a name or a text has at most \(Self.maxTokenBytes) bytes")
+    }
+
+    /// Counts the constant of a list that comes next.
+    mutating func countListed() throws(FilterError) {
+        listedCount += 1
+        guard listedCount <= Self.maxListed else {
+            throw error("the lists of a filter have at most \(Self.maxListed) constants")
+        }
     }
 
     /// Reads a text in quotes, and compiles it.
@@ -113,14 +138,23 @@ package struct FilterReader {
     }
 
     /// Reads a number, as its text; nil if none comes next.
-    package mutating func numberText() -> [UInt8]? { number()?.bytes }
-
-    mutating func number() -> Literal? {
-        let text = bytes[position...].prefix { Self.isInWord($0) || "+-.".utf8.contains($0) }
-        let number = Literal(number: Array(text))
-        if number != nil { advance(to: text.endIndex) }
-        return number
+    package mutating func numberText() -> [UInt8]? {
+        var next: Int = position
+        // Of the four characters from `+` to `.`, only the comma is in no number.
+        while next < bytes.count,
+            Self.isInWord(bytes[next]) || bytes[next] &- 0x2b < 4 && bytes[next] != 0x2c
+        {
+            next += 1
+        }
+        let text: [UInt8] = Array(bytes[position..<next])
+        guard text.count <= Self.maxTokenBytes, DecimalNumber(unsafe text.span.bytes) != nil else {
+            return nil
+        }
+        advance(to: next)
+        return text
     }
+
+    mutating func number() -> Literal? { numberText().flatMap(Literal.init(number:)) }
 
     private mutating func advance(to place: Int) {
         end = place

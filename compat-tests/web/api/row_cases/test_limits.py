@@ -37,7 +37,7 @@ def test_a_wrong_call_is_refused_before_anything_is_read(api):
     beyond = {"from": 5}
     assert "ends before" in topic.page(410, **beyond)
     assert "named twice" in topic.page(400, columns="*,*", **beyond)
-    assert "4096 bytes" in topic.page(400, filter="n = 1 or " * 500, **beyond)
+    assert "1048576 bytes" in arrow(api, "/topics/wrong/partitions/0/rows", json.dumps({"filter": "n = 1 or " * 120_000}), 400, **beyond)
     assert "badRecords" in topic.page(400, badRecords="maybe", **beyond)
     assert "at most 2000" in topic.look_up(["n"] * 2001, [], 400)
 

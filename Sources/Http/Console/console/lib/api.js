@@ -8,6 +8,7 @@ const ADVICE = {
     0: "Check that it runs and that this machine reaches it, or open the console of another node.",
     403: "Ask an administrator for an ACL that allows this.",
     404: "Check the name. It may have been deleted.",
+    414: "The filter is too long for a URL, which has at most 32 KiB.",
     500: "The broker's log has the details.",
     503: "Try again in a moment. The overview shows whether a node is down.",
 };
@@ -75,6 +76,16 @@ export async function request(method, route, options = {}) {
     const found = answer.headers.get("Content-Type")?.includes("json") ? JSON.parse(text) : {};
     const { message = text.slice(0, 300) || answer.statusText, advice } = found.error ?? found;
     throw new Failure(answer.status, message, advice, found.error);
+}
+
+/**
+ * Reads with the `filter` of a query. One that a URL may not hold goes to `longRoute`, in the body.
+ * @param {string} route @param {Query} query @param {AbortSignal} signal
+ */
+export function filtered(route, query, signal, longRoute = route) {
+    const { filter, ...rest } = query;
+    if (new Blob([String(filter)]).size <= 4096) return request("GET", route, { query, signal });
+    return request("POST", longRoute, { query: rest, body: { filter }, signal });
 }
 
 /** @param {string} method @param {string} route @param {Options} [options] */

@@ -1,6 +1,6 @@
 // Records as the API gives them, with the exact JSON of their members.
 /** @import {Query} from "../lib/api.js" */
-import { path, request } from "../lib/api.js";
+import { filtered, path, request } from "../lib/api.js";
 import { members, pieces } from "../lib/json.js";
 
 /** @typedef {Api.Record & {json: Record<string, string>}} Exact */
@@ -23,8 +23,10 @@ export const recordOf = (text) => ({ ...JSON.parse(text), json: members(text) })
 export const pageOf = (text) => ({ ...JSON.parse(text), records: pieces(members(text).records).map(recordOf) });
 
 /** @param {string} topic @param {Query} query @param {AbortSignal} signal */
-export const readPage = async (topic, query, signal) =>
-    pageOf(await (await request("GET", path`topics/${topic}/records`, { query, signal })).text());
+export async function readPage(topic, query, signal) {
+    const route = path`topics/${topic}/records`;
+    return pageOf(await (await filtered(route, query, signal, `${route}/search`)).text());
+}
 
 /** @param {string} topic @param {Exact} record */
 export const routeOf = (topic, record) =>

@@ -1,5 +1,5 @@
 // The current rows of a topic. Each value stays the text of its JSON, so that numbers keep their digits.
-import { path, request } from "../lib/api.js";
+import { filtered, path } from "../lib/api.js";
 import { plural } from "../lib/format.js";
 import { members, pieces } from "../lib/json.js";
 
@@ -23,7 +23,7 @@ export async function* pages(table, filter, signal, most = Infinity) {
         do {
             const limit = most < Infinity && most, snapshotOffset = key.length > 0 && to;
             const query = { ...fixed, from, logVersion, limit, snapshotOffset };
-            const answer = await request("GET", path`topics/${topic}/partitions/${partition}/rows`, { query, signal });
+            const answer = await filtered(path`topics/${topic}/partitions/${partition}/rows`, query, signal);
             const { rows: text, ...rest } = members(await answer.text());
             /** @type {string[]} */
             const names = JSON.parse(rest.columns);
