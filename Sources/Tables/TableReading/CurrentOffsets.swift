@@ -26,7 +26,7 @@ import Syscalls
 /// This class finds each key's last record. Before it, `OpenTable.read` leaves out moved keys, and after it,
 /// `RowPage.addCurrent` leaves out a last record that is a deleting event.
 ///
-/// The key index applies the same rule as records arrive. It answers lookups, filters that list whole keys, and unfiltered
+/// The key index applies the same rule as records arrive. It answers lookups, filters that list keys or values of an indexed field, and unfiltered
 /// scans of a topic with `strom.changes`. This class serves every other scan.
 ///
 /// One pass brings the last offset of each key into a `KeyComparison`, first from the upsert table and then from the log.

@@ -1,70 +1,108 @@
+import ClusterMetadata
 import Configuration
 import Encoding
 import Fields
-import KafkaMessages
-import KafkaProtocol
 import KeyedTables
 import LakeColumns
+import Parquet
+import RecordText
 import RowPages
 import SchemaClient
 import SchemaFormats
-import ServiceMessages
 
-/// A filter that lists the keys of all rows that can pass it, so that the index can find them.
+/// What to ask the key index for, to find all rows that can pass a filter.
 ///
-/// The filter is still applied to those rows. So a lookup may find too many, but it must miss none.
-struct KeyCondition {
-    private let table: OpenTable
-    private let names: [String]
-    private let keys: [[JSON]]
-    /// The versions of the key's subject; each is asked by itself, because keys of different types can have equal columns.
-    private var schemaIDs: [Int32] = []
+/// The filter is still applied to those rows. So a lookup may find too many, but it must miss none. A filter has a
+/// condition only if the index reads its columns exactly as the table does; any other is answered by a scan.
+enum KeyCondition {
+    /// The stored bytes of keys; if they `mayDiffer`, a key can also be stored in another encoding of its schema.
+    case bytes([[UInt8]], mayDiffer: Bool)
+    /// The values of the key's columns; each encoding is asked by itself, because keys of different types can have equal columns.
+    case values([[JSON]], names: [String], [KeyFinder.KeyEncoding])
+    /// The values of a field of `strom.index`.
+    case terms([String], field: String)
 
+    /// A filter whose lists have more combinations is left to a scan.
+    static let maxKeys: Int = 50_000
     private static let maxVersions: Int = 16
 
-    /// Nil if the topic has no index, or its filter does not fix the whole key.
-    init?(of table: OpenTable) throws {
-        // A mistake in the filter is reported with the page.
-        guard table.hasIndex, !table.query.filter.isEmpty,
-            let filter = try? RowSelection(of: table).filter()
-        else {
+    /// Nil if the filter fixes neither the whole key nor an indexed field.
+    init?(_ filter: ColumnFilter, of table: OpenTable) throws {
+        let twins: [Int: Int] = try table.checkedTwins()
+        let split: Set<String> = Set(table.columns.splitFields.flatMap(\.columns))
+        func fixed(_ name: String, _ column: Column) -> [JSON]? {
+            guard !split.contains(name) else { return nil }
+            let literals: [ColumnFilter.Literal]? =
+                filter.fixedValues(ofField: column.id)
+                ?? twins[column.id].flatMap(filter.fixedValues)
+            return literals?.compactMap { $0.json(in: column) }
+        }
+        if let literals = filter.fixedValues(ofField: RecordColumn.key.id) {
+            self = .bytes(
+                literals.compactMap { if case .bytes(let bytes) = $0 { bytes } else { nil } },
+                mayDiffer: false)
+        } else if let whole = try Self.ofWholeKey(in: table, fixed) {
+            self = whole
+        } else if let field = try Self.ofField(in: table, fixed) {
+            self = field
+        } else {
             return nil
         }
-        self.table = table
-        if let literals = filter.fixedValues(ofField: RecordColumn.key.id) {
-            guard literals.count <= LookUpKeysRequest.maxKeys else { return nil }
-            names = ["__key"]
-            keys = literals.compactMap {
-                if case .bytes(let bytes) = $0 { [.string(Base64.text(bytes))] } else { nil }
-            }
-            return
-        }
-        var keys: [[JSON]] = [[]]
-        for (_, column) in table.keyColumns {
-            guard [.long, .string].contains(column.kind),
-                let literals = filter.fixedValues(ofField: column.id),
-                keys.count * literals.count <= LookUpKeysRequest.maxKeys
-            else { return nil }
-            keys = keys.flatMap { key in literals.compactMap(Self.json).map { key + [$0] } }
-        }
-        self.keys = keys
-        names = table.keyColumns.map(\.name)
-        guard !names.isEmpty else { return nil }
-        guard table.modes.key != .string else { return }
-        let versions: [CompiledSchema] = try table.supplier(of: .key).schemas.get().versions()
-        guard table.modes.key == .auto, versions.count <= Self.maxVersions,
-            versions.allSatisfy(Self.hasOnlyColumns),
-            table.configuration.validation.keyStrategy == .topicName
-        else { return nil }
-        schemaIDs = versions.compactMap(\.registered.id)
     }
 
-    private static func json(_ literal: ColumnFilter.Literal) -> JSON? {
-        switch literal {
-        case .integer(let number, let isExact): isExact ? Int64(exactly: number).map(JSON.int) : nil
-        case .bytes(let bytes): String(validating: bytes, as: UTF8.self).map(JSON.string)
-        case .floating: nil
+    /// About its memory.
+    var byteCount: Int {
+        switch self {
+        case .bytes(let keys, _): keys.reduce(0) { $0 + 48 + $1.count }
+        case .values(let keys, let names, _): 128 * keys.count * names.count
+        case .terms(let terms, _): terms.reduce(0) { $0 + 48 + $1.utf8.count }
         }
+    }
+
+    private static func ofWholeKey(in table: OpenTable, _ fixed: (String, Column) -> [JSON]?) throws
+        -> KeyCondition?
+    {
+        let columns: [OpenTable.NamedColumn] = table.keyColumns
+        guard !columns.isEmpty else { return nil }
+        var keys: [[JSON]] = [[]]
+        for (name, column) in columns {
+            guard column.kind.isListable, let values = fixed(name, column),
+                keys.count * values.count <= maxKeys
+            else { return nil }
+            // Each key has a copy of its values.
+            try table.memory.need(256 * keys.count * values.count * columns.count, for: .key)
+            keys = keys.flatMap { key in values.map { key + [$0] } }
+        }
+        let names: [String] = columns.map(\.name)
+        let isPlain: Bool = columns.allSatisfy { [.long, .string].contains($0.column.kind) }
+        if table.hasExactKeys,
+            let stored = StoredKeyForm(table.configuration.definition.checkedKeyForm),
+            let form = stored.form, !form.isInHeader
+        {
+            let serializer: TypedKeySerializer = try TypedKeySerializer(
+                of: names, in: table, KeyForms().requiring(stored))
+            var byteCount: Int = 0
+            let bytes: [[UInt8]] = try keys.compactMap { values in
+                let key: [UInt8]? = try serializer.encoding(of: serializer.usual(values))?.bytes
+                byteCount += 256 * columns.count + 2 * (key?.count ?? 0)
+                try table.memory.need(byteCount, for: .key)
+                return key
+            }
+            // A column is wider than Avro's `int` or an enum, so such a value can have its type and still be no key.
+            return isPlain || bytes.count == keys.count
+                ? .bytes(bytes, mayDiffer: !form.isJSON) : nil
+        }
+        guard isPlain else { return nil }
+        guard table.modes.key != .string else { return .values(keys, names: names, [.plain]) }
+        let versions: [CompiledSchema] = try table.supplier(of: .key).schemas.get().versions()
+        guard table.modes.key == .auto, versions.count <= maxVersions,
+            versions.allSatisfy(hasOnlyColumns),
+            table.configuration.validation.keyStrategy == .topicName
+        else { return nil }
+        // Keys without a frame are asked for in any case, since producers may have changed their converter.
+        return .values(
+            keys, names: names,
+            [.plain] + versions.compactMap(\.registered.id).map(KeyFinder.KeyEncoding.schema))
     }
 
     /// Whether two keys of this schema cannot differ outside their columns.
@@ -75,40 +113,72 @@ struct KeyCondition {
             && schema?["patternProperties"] == nil
     }
 
-    /// Returns the sorted offsets of the keys' rows in a partition; nil if the index cannot tell what they were at `snapshot`.
-    func offsets(
-        before snapshot: Offset, in partition: Int32,
-        ask: @escaping (LookUpKeysRequest) throws -> LookUpKeysResponse
-    )
-        throws -> [Int64]?
+    private static func ofField(in table: OpenTable, _ fixed: (String, Column) -> [JSON]?) throws
+        -> KeyCondition?
     {
-        let finder: KeyFinder = KeyFinder(in: table) { pattern in
-            var request: LookUpKeysRequest = pattern
-            request.partitions = [partition]
-            return [try ask(request)]
+        // Only a compacted topic refuses records without a key, which are rows that the index lacks. Mapping 1 has times as numbers.
+        guard table.configuration.isCompacted, table.columns.mapping > 1 else { return nil }
+        let filled: [Int] =
+            table.omissibleKeyFields.map(\.value.id)
+            + (table.query.twins.isEmpty || table.hasExactKeys
+                ? [] : table.repeatedKeyFields.map(\.key.id))
+        for (name, field, column) in table.indexedColumns {
+            // The column `value` may hold a whole value instead of a field.
+            guard column.kind.isListable, !filled.contains(column.id), name != "value",
+                column.sourceNames.count == 1, let part = RecordPart(rawValue: field.path[0]),
+                table.modes[part].usesSchemas,
+                try table.modes[part] != .latest || table.isPlainJSON(part),
+                let values = fixed(name, column)
+            else { continue }
+            // JSON has many spellings for a time or a decimal, and the index compares those as text.
+            guard
+                try [.long, .string, .boolean].contains(column.kind)
+                    || table.supplier(of: part).schemas.get().versions().allSatisfy({
+                        $0.type == .avro
+                    })
+            else { continue }
+            return .terms(values.map(\.plainText), field: field.name)
         }
-        var hits: [LookUpKeysResponse.Hits] = []
-        do {
-            // Keys without a frame are asked for in any case, since producers may have changed their converter.
-            for encoding in [KeyFinder.KeyEncoding.plain]
-                + schemaIDs.map(KeyFinder.KeyEncoding.schema)
-            {
-                try finder.find(Array(keys.enumerated()), by: names, as: encoding) { _, found in
-                    hits += found.hits.map { hit in
-                        var small: LookUpKeysResponse.Hits = hit
-                        small.body = Array(hit.body.prefix(1))
-                        return small
-                    }
-                }
+        return nil
+    }
+}
+
+extension OpenTable {
+    /// By the id of a field of the key, that of the value's column in which the table has refused any other value.
+    fileprivate func checkedTwins() throws -> [Int: Int] {
+        // The check leaves out masked columns, and a sum in a merged row is not what its changes had.
+        guard hasExactKeys,
+            try MaskedColumns(of: self).ids.isDisjoint(with: columns[.key].map(\.id))
+        else { return [:] }
+        let apart: Set<String> = Set(
+            configuration.definition.sums + columns.splitFields.flatMap(\.columns))
+        return Dictionary(
+            twins.filter { apart.isDisjoint(with: $0.value.sourceNames + [$0.value.name]) }
+                .map { ($0.key.id, $0.value.id) }
+        ) { first, _ in first }
+    }
+}
+
+extension Column.Kind {
+    /// Whether a literal of this kind stands for one stored value.
+    fileprivate var isListable: Bool {
+        [.long, .string, .boolean, .decimal, .date, .timestamp, .timestamptz].contains(self)
+    }
+}
+
+extension ColumnFilter.Literal {
+    /// The value as a lookup gives it; nil if no row can have it.
+    fileprivate func json(in column: Column) -> JSON? {
+        switch (self, column.kind) {
+        case (.bytes(let bytes), _):
+            return String(validating: bytes, as: UTF8.self).map(JSON.string)
+        case (.floating, _), (.integer(_, isExact: false), _): return nil
+        case (.integer(let number, _), .boolean): return .bool(number != 0)
+        case (.integer(let number, _), let kind):
+            if case .decimal(_, let scale) = column.field.type {
+                return .decimal(DecimalNumber(number, scale: scale).description)
             }
-        } catch {
-            // The index may be unfinished, and the snapshot has the same rows.
-            try table.call.proceed()
-            return nil
+            return Int64(exactly: number).map { JSON.int($0).spelled(as: kind) }
         }
-        guard hits.allSatisfy({ $0.offset < snapshot.rawValue && !$0.isAmbiguous }) else {
-            return nil
-        }
-        return Set(hits.filter { !$0.body.isEmpty }.map(\.offset)).sorted()
     }
 }

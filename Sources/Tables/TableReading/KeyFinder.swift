@@ -25,26 +25,27 @@ struct KeyFinder {
 
     let reader: KeyReader
     private let table: OpenTable
+    private let ask: Ask
 
-    /// `ask` sends a request to the leaders.
-    init(
-        in table: OpenTable, seesAllWrites: Bool = false,
-        ask: @escaping (LookUpKeysRequest) throws -> [LookUpKeysResponse]
-    ) {
+    /// Sends a request to the leaders; with a partitioner, each needs only the keys of its partitions.
+    typealias Ask = (LookUpKeysRequest, KeyPartitioner?) throws -> [LookUpKeysResponse]
+
+    init(in table: OpenTable, seesAllWrites: Bool = false, ask: @escaping Ask) {
         self.table = table
+        self.ask = ask
         reader = KeyReader(of: table.topic.name, seesAllWrites: seesAllWrites) {
-            request in try table.reserving { try ask(request) }
+            request in try table.reserving { try ask(request, nil) }
         }
     }
 
     /// Asks all leaders.
     init(in table: OpenTable, seesAllWrites: Bool = false) {
         self.init(in: table, seesAllWrites: seesAllWrites) {
-            try table.source.askLeaders($0, partitioner: nil)
+            try table.source.askLeaders($0, partitioner: $1)
         }
     }
 
-    /// Does the same as ``find(_:by:as:_:)`` for a finder that asks all leaders.
+    /// Does the same as ``find(_:by:as:_:)``, and often with less work.
     ///
     /// While all keys of the topic have one encoding and one partitioner, each is sent as exact bytes to one leader. Only
     /// that case is quick enough for a thread that may not block.
@@ -60,11 +61,8 @@ struct KeyFinder {
         while !keys.isEmpty,
             let found = try reader.find(
                 exactly: keys, layout.encoding, partitioner,
-                by: { request in
-                    try table.reserving {
-                        try table.source.askLeaders(request, partitioner: partitioner)
-                    }
-                }), !found.isEmpty
+                by: { request in try table.reserving { try ask(request, partitioner) } }),
+            !found.isEmpty
         {
             for each in found { try show(rest.removeFirst().offset, each) }
             keys.removeFirst(found.count)

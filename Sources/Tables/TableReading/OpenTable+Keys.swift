@@ -98,7 +98,7 @@ extension OpenTable {
     }
 
     /// The fields of `strom.index` that are exactly one column, outside lists and maps.
-    var indexedColumns: [(name: String, field: IndexedField, kind: Column.Kind)] {
+    var indexedColumns: [(name: String, field: IndexedField, column: Column)] {
         (configuration.definition.index?.fields ?? []).compactMap { field in
             guard let part = RecordPart(rawValue: field.path[0]) else { return nil }
             var steps: ArraySlice<String> = field.path.dropFirst()
@@ -115,7 +115,7 @@ extension OpenTable {
                 choices = found.parts
             }
             guard choices.isEmpty, let last = path.last else { return nil }
-            return (path.map(\.name).joined(separator: "."), field, last.kind)
+            return (path.map(\.name).joined(separator: "."), field, last)
         }
     }
 }

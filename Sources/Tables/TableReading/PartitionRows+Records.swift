@@ -38,7 +38,7 @@ extension PartitionRows {
             let count: Int = Int(
                 min(
                     range.upperBound.rawValue - start.rawValue,
-                    Int64(Self.fetchBytes / Self.recordBytes)))
+                    Int64(pageBytes / Self.recordBytes)))
             let spare: SpareFrame =
                 table.source.plans.take(of: table.topic.id) { _ in true } ?? SpareFrame()
             let fetched: FetchedRecords = try fetch(

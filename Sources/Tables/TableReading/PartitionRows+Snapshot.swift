@@ -11,7 +11,7 @@ import Syscalls
 
 /// A snapshot: the rows that were current at an offset.
 ///
-/// The key index names their offsets if the filter lists whole keys, and otherwise a ``CurrentOffsets`` does. Only the records
+/// The key index names their offsets if an ``IndexSearch`` can answer the filter, and otherwise a ``CurrentOffsets`` does. Only the records
 /// at those offsets are decoded. If compaction has removed one of them meanwhile, the snapshot fails.
 extension PartitionRows {
     /// A call works for so long on finding the offsets, and then answers with an empty page.
@@ -28,9 +28,11 @@ extension PartitionRows {
             throw gone("ends at offset \(log.upperBound), before \(snapshot)")
         }
         try table.loadColumns()
-        let listed: [Int64]? =
+        let found: IndexSearch.Rows? =
             start < log.lowerBound || table.passed != nil
-            ? nil : try KeyCondition(of: table)?.offsets(before: snapshot, in: partition, ask: ask)
+            ? nil : try IndexSearch.rows(from: start, before: snapshot, log, for: self)
+        if let hits = found?.hits { return try rows(of: hits, in: start..<min(snapshot, end)) }
+        let listed: [Int64]? = found?.offsets
         guard listed != nil || !keepsChanges else { return nil }
         var unpruned: Range<Offset> = start..<min(snapshot, end)
         if listed == nil { unpruned = try firstUnpruned(in: unpruned) }
@@ -140,6 +142,17 @@ extension PartitionRows {
             of: stored, in: range.clamped(to: 0..<log.lowerBound.rawValue), only: wanted.contains)
     }
 
+    /// Answers with the records that the index has given.
+    private func rows(of hits: [IndexSearch.Hit], in range: Range<Offset>) throws -> EncodedRows {
+        try answer { page in
+            next = range.upperBound
+            for hit in hits where range ~= Offset(rawValue: hit.offset) {
+                guard !page.isFull else { return next = Offset(rawValue: hit.offset) }
+                try hit.show(key: hit.key, in: partition) { try page.addCurrent($0, at: $1) }
+            }
+        }
+    }
+
     /// Fetches only around the wanted offsets, which may lie far apart.
     private func rows(at wanted: ArraySlice<Int64>, in range: Range<Int64>, _ snapshot: Offset)
         throws -> EncodedRows
@@ -147,9 +160,9 @@ extension PartitionRows {
         try answer { page in
             var rest: ArraySlice<Int64> = wanted.prefix { $0 < range.upperBound }
             var byteCount: Int = 0
-            while let first = rest.first, !page.isFull, byteCount < Self.fetchBytes {
-                let near: Int64 =
-                    rest.prefix { $0 - first < Self.fetchBytes / Self.recordBytes }.last ?? first
+            while let first = rest.first, !page.isFull, byteCount < pageBytes {
+                let reach: Int64 = first + Int64(pageBytes / Self.recordBytes)
+                let near: Int64 = rest.prefix { $0 < reach }.last ?? first
                 let size: Int = Int(near - first + 1) * Self.recordBytes
                 byteCount += max(size, Self.fetchBytes / 64)
                 let fetched: FetchedRecords = try table.fetch(

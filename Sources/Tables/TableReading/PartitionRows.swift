@@ -53,6 +53,8 @@ final class PartitionRows {
     var partition: Int32 { request.partition }
     var from: Offset? { request.from }
     var end: Offset { request.end }
+    /// What this page may fetch; each call brings its filter along, so a long filter gets larger pages.
+    var pageBytes: Int { min(max(Self.fetchBytes, 16 * table.query.filter.utf8.count), 2 << 20) }
     var name: String { "partition \(partition) of \(table.topic.name)" }
 
     func page() throws -> PartitionPage {

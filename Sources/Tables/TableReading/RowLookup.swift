@@ -81,7 +81,7 @@ final class RowLookup {
                 )
             }
             try finder.reader.find(
-                wanted.map { $0.element[0].spelled(as: indexed.kind).plainText },
+                wanted.map { $0.element[0].spelled(as: indexed.column.kind).plainText },
                 in: indexed.field.name
             ) {
                 try keep(wanted[$0].offset, $1)
@@ -131,7 +131,7 @@ final class RowLookup {
 
 extension JSON {
     /// A number of an Arrow column as indexes know it: a date or a time as text, and a float with its shortest digits.
-    fileprivate func spelled(as kind: Column.Kind) -> JSON {
+    func spelled(as kind: Column.Kind) -> JSON {
         if kind == .float, let number = Float(text), number.isFinite {
             return .decimal("\(number)")
         }

@@ -200,11 +200,19 @@ final class RowSelection {
         }
     }
 
-    /// Returns the test of which files of the lake table can matter to the call.
-    func fileFilter() throws -> FileFilter {
+    /// The filter of a call, and the ids of the top-level columns that it shows or tests.
+    typealias Resolved = (filter: ColumnFilter, usedIDs: Set<Int>)
+
+    func resolved() throws -> Resolved {
         _ = try chosen(extra: [])
         let filter: ColumnFilter = try filter()
-        return try FileFilter(filter, usedIDs: Set(used.map { $0[0].field.id }), of: table)
+        return (filter, Set(used.map { $0[0].field.id }))
+    }
+
+    /// Returns the test of which files of the lake table can matter to the call.
+    func fileFilter() throws -> FileFilter {
+        let query: Resolved = try resolved()
+        return try FileFilter(query.filter, usedIDs: query.usedIDs, of: table)
     }
 
     private func selected(extra: [String]) throws -> SelectedColumns {
