@@ -230,7 +230,10 @@ extension Replica {
     /// Called after the lock is let go.
     func tell(_ loops: [LoopWatch]) {
         for watch in loops {
-            watch.mailbox.post(.advanced(watch.object ?? ObjectIdentifier(self)))
+            switch watch.receiver {
+            case .loop(let mailbox): mailbox.post(.advanced(watch.object ?? ObjectIdentifier(self)))
+            case .listener(let listener): listener.call(self)
+            }
         }
     }
 }

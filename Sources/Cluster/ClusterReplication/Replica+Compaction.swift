@@ -66,6 +66,8 @@ extension Replica: LogHolder {
                 }
                 state.compactionFailure = nil
             }
+            // The index of keys follows how far the log is compacted.
+            tell(state.withLock { $0.takeClientWatchers() })
             return true
         } catch {
             // The log is not at fault if a shutdown has interrupted the compaction, or retention has removed its

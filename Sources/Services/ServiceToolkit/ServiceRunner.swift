@@ -8,7 +8,7 @@ package import Syscalls
 /// or another broker. The runner keeps the broker alive during a step and only then, and begins no step after a stop.
 ///
 /// A task follows three rules:
-/// - It waits only through the methods of a runner or a ``Semaphore``.
+/// - It waits only through the methods of a runner, of ``ReplicaWaits`` or of a ``Semaphore``.
 /// - It lets ``ServiceStopped`` pass, and handles every other error.
 /// - It keeps ``broker`` in no variable across an `await`.
 package final class ServiceRunner: Sendable {

@@ -13,8 +13,8 @@ struct SteppedRunner {
     let events = Lock<[String]>([])
     private let steps = Lock<[@Sendable () -> Void]>([])
 
-    init() throws {
-        world = try BrokerWorld()
+    init(clock: @escaping @Sendable () -> Instant = { .now() }) throws {
+        world = try BrokerWorld({ _ in }, equip: { $0.clock = clock })
         let execution = Execution.deferred { [steps] step in steps.withLock { $0.append(step) } }
         runner = ServiceRunner(
             on: world.broker.core,
