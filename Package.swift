@@ -197,7 +197,7 @@ let table: [Row] = [
     .tests("CatalogTests", in: "Services/Catalog", imports: "Bytes Catalog CloudCredentials ClusterBroker ObjectStorage Syscalls"),
     .tests("DerivingTests", in: "Services/Deriving", imports: "Syscalls Configuration ClusterMetadata ClusterController ClusterBroker Deriving ClusterFixtures Bytes KafkaProtocol KafkaMessages"),
     .tests("DisklessTests", in: "Services/Diskless", imports: "Bytes Telemetry Configuration KafkaProtocol KafkaMessages ObjectStorage LogEngine LogTier ClusterMetadata ClusterController ClusterReplication ClusterBroker Diskless Tiering StorageSimulation BrokerSimulation ClusterFixtures"),
-    .tests("KeyIndexTests", in: "Services/KeyIndex", imports: "Bytes Syscalls SchemaFormats KafkaProtocol KafkaMessages ServiceMessages LogEngine ClusterMetadata ClusterReplication ClusterBroker KeyIndex StorageSimulation ClusterFixtures"),
+    .tests("KeyIndexTests", in: "Services/KeyIndex", imports: "Bytes Syscalls SchemaFormats KafkaProtocol KafkaMessages ServiceMessages EventLoop LogEngine ClusterMetadata ClusterReplication ClusterBroker KeyIndex StorageSimulation ClusterFixtures"),
     .tests("LakeServiceTests", in: "Services/LakeService", imports: "Bytes Syscalls Telemetry Configuration KafkaProtocol Parquet KafkaMessages ServiceMessages ObjectStorage Iceberg LogEngine Spooling ClusterMetadata ClusterController ClusterReplication ClusterBroker LakeService StorageSimulation BrokerSimulation ClusterFixtures ServiceFixtures"),
     .tests("MirroringTests", in: "Services/Mirroring", imports: "Bytes ClusterBroker ClusterMetadata Configuration KafkaClient KafkaMessages KafkaProtocol Mirroring Security Syscalls Telemetry"),
     .tests("OtlpTests", in: "Services/OtlpService", imports: "OtlpService"),

@@ -18,6 +18,7 @@ final class IndexContext: Sendable {
 
     let store: IndexStore
     let followerHolds: FollowerHolds = FollowerHolds()
+    let agenda: IndexAgenda = IndexAgenda()
     let log: Log
     private let alerts: NodeAlerts
     private let counts: Lock<[Int64]> = Lock(Counter.allCases.map { _ in 0 })
@@ -48,7 +49,10 @@ final class IndexContext: Sendable {
     /// Returns the topics in which a lookup could fail if this broker led its replicas.
     func unfinishedTopics(on broker: BrokerCore) -> Set<Uuid> {
         let image: MetadataImage = broker.image
-        let unfinished: [TopicImage] = image.topics.all.filter { topic in
+        let topics: [TopicImage] =
+            agenda.unsettled(at: image.offset)?.compactMap { image.topics[$0] }
+            ?? Array(image.topics.all)
+        let unfinished: [TopicImage] = topics.filter { topic in
             topic.definition.index != nil
                 && (0..<Int32(topic.partitions.count)).contains {
                     isUnfinished($0, of: topic, on: broker)

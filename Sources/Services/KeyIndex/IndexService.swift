@@ -64,6 +64,7 @@ package final class IndexService: Service {
         let active = shared.withLock { $0 }
         guard request.followerOffset < 0 else {
             active?.followerHolds.note(request, on: broker)
+            if broker.image.topics[request.topic] != nil { active?.agenda.add(request.topic) }
             return LookUpKeysResponse()
         }
         var lookup = Lookup(request)

@@ -55,7 +55,7 @@ final class RunningIndex: Sendable {
         markers = MarkerWait(readers)
     }
 
-    /// Makes the indexer visit every topic soon, and lets overdue lookups answer, since a round can be slow.
+    /// Makes the indexer begin a pass soon, and lets overdue lookups answer, since a round can be slow.
     func wake() {
         let now: Instant = readers.now
         let overdue: [Waiter] = state.withLock { state in

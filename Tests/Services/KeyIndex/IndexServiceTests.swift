@@ -1,6 +1,6 @@
 import Bytes
-import ClusterBroker
 import ClusterReplication
+import EventLoop
 import KafkaMessages
 import KafkaProtocol
 import KeyIndex
@@ -9,6 +9,7 @@ import StorageSimulation
 import Syscalls
 import Testing
 
+@testable import ClusterBroker
 @testable import ClusterFixtures
 
 @Suite struct IndexServiceTests {
@@ -57,6 +58,44 @@ import Testing
         #expect(try lookUp("a", in: "plain").errorCode == ErrorCode.invalidConfig.rawValue)
     }
 
+    @Test func `the work for idle topics does not grow with their number`() throws {
+        let names = (0..<60).map { "idle\($0)" }
+        for name in names { try world.create(name, configs: [("strom.index", "key")]) }
+        let replicas = try names.map { try world.replica($0) }
+        for _ in 0..<4 { runPass() }
+        let before = replicas.map(\.state.uses.value)
+        runPass()
+        let visited = zip(replicas, before).count { $0.state.uses.value != $1 }
+        #expect((1...8).contains(visited))
+    }
+
+    @Test func `an append brings an idle topic into the next pass`() throws {
+        for number in 0..<60 {
+            try world.create("idle\(number)", configs: [("strom.index", "key")])
+        }
+        for _ in 0..<4 { runPass() }
+        for offset: Int64 in 0..<2 {
+            try append([("a", "value")])
+            runPass()
+            let service = try #require(world.broker.service(IndexService.self))
+            let response = service.answerAtOnce(
+                request("a"), on: world.broker.core, mayBlock: true)
+            #expect(response?.hits.map(\.offset) == [offset])
+            runPass()
+        }
+    }
+
+    /// Runs what a round of periodic tasks gives the indexer, and no other part of the broker.
+    private func runPass() {
+        let round = SchedulerRound(
+            now: .now(), wallTime: world.now, trustedTime: world.now, trustsStamps: true,
+            hasPaused: false)
+        for task in world.broker.service(IndexService.self)?.tasks(of: world.broker.core) ?? [] {
+            task.run(round)
+        }
+        while let step = steps.withLock({ $0.isEmpty ? nil : $0.removeFirst() }) { step() }
+    }
+
     private func append(_ records: [(key: String, value: String?)]) throws {
         var builder = RecordBatchBuilder()
         for (key, value) in records {
@@ -70,14 +109,21 @@ import Testing
         world.settle()
     }
 
-    private func lookUp(_ key: String, identity: String? = nil, in topic: String = "t") throws
-        -> LookUpKeysResponse
+    private func request(_ key: String, identity: String? = nil, in topic: String = "t")
+        -> LookUpKeysRequest
     {
         var request = LookUpKeysRequest()
         request.topic = topic
         request.partitions = [0]
         request.timeoutMs = 30_000
         request.keys = [WantedKey(Array(key.utf8), identity: identity.map { Array($0.utf8) })]
+        return request
+    }
+
+    private func lookUp(_ key: String, identity: String? = nil, in topic: String = "t") throws
+        -> LookUpKeysResponse
+    {
+        let request = request(key, identity: identity, in: topic)
         let answer = Lock<LookUpKeysResponse?>(nil)
         world.broker.service(IndexService.self)?.answer(request, on: world.broker.core) {
             response in

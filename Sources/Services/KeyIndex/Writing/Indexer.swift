@@ -3,13 +3,14 @@ import ClusterMetadata
 import Configuration
 import KafkaProtocol
 import KeyValueStores
+import SchemaService
 import Syscalls
 import Telemetry
 
 /// Keeps the indexes in line with the topics' settings and logs, and rebuilds the store when it is damaged.
 ///
-/// It works in short rounds, so that a lookup never waits long for its topic. A pass visits every topic once, and may
-/// take many rounds.
+/// It works in short rounds, so that a lookup never waits long for its topic. A pass visits each topic of the
+/// ``IndexAgenda`` once, and may take many rounds.
 final class Indexer {
     private let context: IndexContext
     private var topics: [String: TopicIndexer] = [:]
@@ -18,8 +19,10 @@ final class Indexer {
     /// The topics that the pass under way has yet to visit, and whether another pass is to follow it.
     private var unvisited: [String] = []
     private var wantsPass: Bool = false
-    /// The offset of the metadata image from which `topics` was built.
-    private var plannedAt: Offset?
+    /// The revision of the registry for which all topics were put on the agenda.
+    private var revision: Int?
+    /// The place in `names` of the topic that is reviewed next, and what has been saved up for that.
+    private var review: (place: Int, credit: Int) = (0, 0)
     private var nextSync: Instant?
     private var lastFailure: Instant?
     private var pauseEnd: Instant?
@@ -33,10 +36,28 @@ final class Indexer {
     /// A batch stops growing after so much of a round, because a lookup that comes later waits for its writing.
     private static let maxGrowthMs: Int64 = 100
 
+    /// What each requested pass may spend on reviews, and what a topic costs; each of its partitions costs 1 more.
+    private static let reviewCost: (pass: Int, topic: Int) = (64, 8)
+
     init(_ context: IndexContext) { self.context = context }
 
-    /// Has the next rounds visit every topic.
-    func requestPass() { wantsPass = true }
+    /// Has the next rounds make a pass, which also reviews a few settled topics.
+    ///
+    /// The reviews find the changes that only free space and wake nobody, such as a purge that a follower learns of. Their
+    /// cost does not grow with the number of topics, so each topic is reviewed less often where there are many.
+    func requestPass() {
+        wantsPass = true
+        review.credit += Self.reviewCost.pass
+        for _ in names {
+            review.place %= names.count
+            let name: String = names[review.place]
+            let cost: Int = Self.reviewCost.topic + (topics[name]?.hosted.count ?? 0)
+            guard cost <= review.credit else { return }
+            context.agenda.add(name)
+            review = (review.place + 1, review.credit - cost)
+        }
+        review.credit = 0
+    }
 
     /// Does a little for the topics that lookups wait for, and for some others; returns whether there is more to do at once.
     ///
@@ -50,6 +71,12 @@ final class Indexer {
         guard broker.isServing, pauseEnd ?? now <= now else { return false }
         do throws(KeyValueStoreError) {
             try plan(on: broker)
+            let present: Int? = broker.service(RegistryService.self)?.revision
+            if exchange(&revision, with: present) != present {
+                for name in names where topics[name]?.usesSchemas == true {
+                    context.agenda.add(name)
+                }
+            }
             func visit(_ name: String, isAwaited: Bool) throws(KeyValueStoreError) {
                 let hasMore: Bool? = try topics[name]?.proceed(
                     isAwaited: isAwaited,
@@ -59,10 +86,11 @@ final class Indexer {
                     },
                     on: broker, wake: wake)
                 if hasMore == true { wantsPass = true }
+                context.agenda.note(isSettled: topics[name]?.isSettled ?? true, name)
             }
             for name in awaited.sorted() { try visit(name, isAwaited: true) }
             if wantsPass, unvisited.isEmpty {
-                unvisited = names
+                unvisited = context.agenda.beginPass()
                 wantsPass = false
             }
             let end = broker.clock().advanced(byMilliseconds: Self.timeSliceMs)
@@ -87,7 +115,7 @@ final class Indexer {
         topics = [:]
         names = []
         wantsPass = true
-        plannedAt = nil
+        context.agenda.plannedAt = nil
         nextSync = nil
         let isRepeated = lastFailure.map { now.milliseconds(since: $0) < 2 * Self.retryMs } ?? false
         lastFailure = now
@@ -105,6 +133,7 @@ final class Indexer {
 
     private func plan(on broker: BrokerCore) throws(KeyValueStoreError) {
         let image = broker.image
+        let plannedAt: Offset? = context.agenda.plannedAt
         guard image.offset != plannedAt else { return }
         var planned: [String: TopicIndexer] = [:]
         for topic in image.topics.all {
@@ -114,14 +143,16 @@ final class Indexer {
             }
             guard !hosted.isEmpty else { continue }
             let indexer = try indexer(of: topic, wanted)
-            indexer.host(hosted)
+            if indexer.host(hosted, of: topic, image.overrides(of: .topic(topic.name))) {
+                context.agenda.add(topic.name)
+            }
             planned[topic.name] = indexer
         }
         for name in names where planned[name] !== topics[name] { topics[name]?.end(on: broker) }
         if planned.isEmpty, plannedAt == nil || !topics.isEmpty { context.store.destroy() }
         topics = planned
         names = planned.keys.sorted()
-        plannedAt = image.offset
+        context.agenda.plannedAt = image.offset
         let kept = Set(planned.values.map { $0.topic })
         try context.store.remove(context.store.view.topics.keys.filter { !kept.contains($0) })
     }

@@ -25,7 +25,11 @@ final class TopicIndexer {
     private let schemas: TopicSchemas
     private var finder: TermFinder
     /// The partitions that the broker hosts; they take turns in being the first of a round.
-    private var hosted: [Int32] = []
+    private(set) var hosted: [Int32] = []
+    /// What the last image has said of the topic.
+    private var planned: (topic: TopicImage, overrides: [String: String])?
+    /// Whether the last step has left nothing to do before a replica, the metadata or the registry changes.
+    private(set) var isSettled: Bool = false
     private var turn: Int = 0
     private var sweep: Sweep = Sweep()
     private var sweptSteps: Int = 0
@@ -42,12 +46,18 @@ final class TopicIndexer {
         finder = TermFinder(checkpoint.fields, schemas)
     }
 
-    /// Takes the hosted partitions from a new image.
-    func host(_ partitions: [Int32]) {
+    /// Whether a change of the registry can concern its records.
+    var usesSchemas: Bool { !schemas.used.fingerprints.isEmpty }
+
+    /// Takes the hosted partitions from a new image, and returns whether that has changed the topic.
+    func host(_ partitions: [Int32], of topic: TopicImage, _ overrides: [String: String]) -> Bool {
+        if let planned, planned == (topic, overrides) { return false }
+        planned = (topic, overrides)
         hosted = partitions
         for partition in Set(checkpoint.partitions.keys).subtracting(partitions) {
             abandon(partition)
         }
+        return true
     }
 
     /// Lets compaction go on without the index.
@@ -71,6 +81,7 @@ final class TopicIndexer {
         wake: @escaping @Sendable () -> Void
     ) throws(KeyValueStoreError) -> Bool {
         let store = try context.store.open()
+        isSettled = true
         followRegistry(on: broker, wake)
         defer { schemas.endStep() }
         var changes = IndexChanges(keys, store)
@@ -106,6 +117,10 @@ final class TopicIndexer {
                     || scaling?.keyFilter(of: entry.partition)?.has(Array(key)) != false)
         }
         try commit(changes)
+        isSettled =
+            isSettled && !hasMore && !sweep.isUnderWay
+            && checkpoint.garbageGeneration == checkpoint.sweptGeneration
+            && schemas.isSettled(on: broker)
         return hasMore || sweep.isUnderWay
     }
 
@@ -155,6 +170,8 @@ final class TopicIndexer {
         guard !changes.batch.shapes.isEmpty || checkpoint != context.store.view.topics[topic] else {
             return
         }
+        // The holds of the next step depend on what the store has.
+        isSettled = false
         try context.store.commit(changes.batch, checkpoint, of: topic)
         context.count(.records, changes.recordCount)
     }
@@ -194,9 +211,13 @@ final class TopicIndexer {
         _ wake: @escaping @Sendable () -> Void
     ) -> Bool {
         let anchor = checkpoint.partitions[partition]?.anchor ?? PartitionCheckpoint.noAnchor
-        guard let replica = broker.replica(of: topic, partition),
-            let log = replica.stableRecords(since: anchor), log.hasAnchor != nil
-        else { return false }
+        var isComplete: Bool = false
+        defer { if !isComplete { isSettled = false } }
+        guard let replica = broker.replica(of: topic, partition) else { return false }
+        replica.watch(tell: context.agenda.listener)
+        guard let log = replica.stableRecords(since: anchor), log.hasAnchor != nil else {
+            return false
+        }
         var mark = run(of: partition, in: log, of: replica, now: broker.clock())
         let cleaned = cleanedInTier.updateValue(log.cleanedInTier, forKey: partition) ?? .zero
         if log.start != mark.start || log.purge != mark.purge || cleaned != log.cleanedInTier {
@@ -267,11 +288,17 @@ final class TopicIndexer {
             if mark.next < log.end, replica.configuration.isCompacted {
                 context.followerHolds.renew(key, from: mark.next, on: broker)
             }
-            held = min(held, context.followerHolds.first(of: key, now: broker.clock()) ?? held)
+            if let wanted = context.followerHolds.first(of: key, now: broker.clock()) {
+                held = min(held, wanted)
+                // That hold ends by its time.
+                isSettled = false
+            }
         }
         replica.hold(.tombstones(from: held))
         if mark.next > before { context.note(nil, of: "\(name)-\(partition)") }
         if mark.next >= max(log.end, log.cleanedInTier) { mark.isFirstPass = false }
+        isComplete =
+            mark.next >= log.end && !mark.isFirstPass && mark.toReindex.isEmpty && mark.early == nil
         return mark.next > before && mark.next < log.end
     }
 

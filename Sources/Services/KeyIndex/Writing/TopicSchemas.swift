@@ -84,6 +84,13 @@ final class TopicSchemas {
     /// Why the last question has failed.
     var problem: String? { known.problem }
 
+    /// Whether the next step has nothing to ask or to compare, as long as the registry keeps its revision.
+    func isSettled(on broker: BrokerCore) -> Bool {
+        used.fingerprints.isEmpty
+            || known.registry != nil && known.problem == nil
+                && used.revision == broker.service(RegistryService.self)?.revision
+    }
+
     /// Returns the parts of indexed records whose meaning has changed since the last step.
     func beginStep(
         _ settings: SchemaValidation?, on broker: BrokerCore, _ wake: @escaping @Sendable () -> Void
