@@ -85,6 +85,14 @@ final class Committer: Sendable {
     /// The reason of the last failure, or else a warning about the table.
     var currentProblem: String? { lastFault?.reason ?? notes.withLock { $0.currentProblem } }
 
+    /// Whether it only waits for the end of its interval, so that ``proceed(everyMs:)`` would do nothing.
+    func isWaiting(at now: Instant, forMs interval: Int64) -> Bool {
+        state.withLock { state in
+            !state.isBusy && state.syncFailures.count == 0
+                && state.began.map { now.milliseconds(since: $0) < interval } == true
+        }
+    }
+
     /// Begins a sync if one is due.
     func proceed(everyMs interval: Int64) {
         let now = lake.now

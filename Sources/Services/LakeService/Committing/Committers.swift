@@ -73,6 +73,8 @@ final class Committers: Sendable {
     }
 
     private let entries = Lock<[Uuid: Entry]>([:])
+    /// The end of the last image with which all entries were compared.
+    private let comparedEnd: Lock<Offset?> = Lock(nil)
     private let resting = DetachedTables()
     let counts = Lock(LakeCounts())
 
@@ -114,8 +116,12 @@ final class Committers: Sendable {
             committer(of: topic, in: lake)?.finish(topic, for: closing)
         }
         resting.proceed(in: lake, counts)
-        for (id, entry) in entries.withLock({ $0 }).sorted(by: { $0.key < $1.key })
-        where entry.since <= image.end {
+        let isNew: Bool = comparedEnd.withLock { exchange(&$0, with: image.end) } != image.end
+        let now: Instant = lake.now
+        let due: [Uuid: Entry] = entries.withLock { $0 }.filter { _, entry in
+            isNew || entry.committer?.isWaiting(at: now, forMs: entry.intervalMs ?? 0) != true
+        }
+        for (id, entry) in due.sorted(by: { $0.key < $1.key }) where entry.since <= image.end {
             if let topic = image.topics[id], topic.partition(0)?.leader == lake.broker.nodeID,
                 let interval = entry.intervalMs
             {
