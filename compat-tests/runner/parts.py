@@ -123,7 +123,7 @@ NEAREST = {
     "Sources/KafkaGateway/Contract": "cluster/nodes/test_nudges.py",
     "Sources/KafkaGateway/Faults": "gateway/testing",
     "Sources/KafkaGateway/Relay": "services/zones",
-    "Sources/Services/Deriving": "tables/keyed/test_merging.py tables/keyed/test_rescaling.py tables/keyed/test_switch.py",
+    "Sources/Services/Deriving": "tables/keyed/test_idle.py tables/keyed/test_merging.py tables/keyed/test_rescaling.py tables/keyed/test_switch.py",
     "Sources/Services/Diskless": " ".join(f"services/diskless/test_{name}.py" for name in ("compatible", "moves", "stores", "wipes")),
     "Sources/Services/KeyIndex": "web/api/key_cases",
     "Sources/Services/KeyedService": "tables/keyed",

@@ -76,18 +76,19 @@ package struct ConnectionKey: Hashable, Sendable {
         /// The requests of one connection of a relayed client, which has this number.
         case relay(Int)
         /// Reads of the source of a derived log; each topic has a number, so that their waits do not add up.
+        ///
+        /// One at a time, as for ``quorum``, because the read of an idle table waits long.
         case derivation(Int)
 
         /// Whether a new request cancels the previous one.
         package var isExclusive: Bool {
             switch self {
-            case .quorum, .replication: true
+            case .quorum, .replication, .derivation: true
             case .controller, .forwarding, .markers, .verification, .decisions, .writtenEnds,
                 .shareState,
                 .shareLag,
                 .deadLetters, .heartbeats, .incarnation, .groupOffsets,
-                .brokerProbe, .liveness, .copies, .schemaChanges, .schemaQuestions, .lake, .relay,
-                .derivation:
+                .brokerProbe, .liveness, .copies, .schemaChanges, .schemaQuestions, .lake, .relay:
                 false
             }
         }

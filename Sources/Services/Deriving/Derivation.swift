@@ -10,7 +10,7 @@ struct SourceLink: Hashable {
 }
 
 /// What an image says of a topic's derived partitions and their sources.
-struct Derivation {
+struct Derivation: Equatable {
     /// A derived partition.
     struct Partition {
         let index: Int32

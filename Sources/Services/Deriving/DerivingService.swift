@@ -3,6 +3,7 @@ package import ClusterBroker
 package import ClusterController
 package import ClusterMetadata
 package import KafkaMessages
+import KafkaProtocol
 import Scheduling
 import ServiceToolkit
 import Syscalls
@@ -14,13 +15,17 @@ package import Telemetry
 /// |---|---|---|
 /// | ``SourceFollower`` | the leaders of derived partitions | reads their sources, and appends what follows from them |
 /// | ``SourceReader`` | the leaders of the sources | answers those reads |
+/// | ``IdleLinks`` | the leaders of merged tables | wakes the followers that have nothing to do |
 /// | ``TableControl`` | the controller | moves a rescaling from phase to phase, and resumes merging |
 ///
 /// It has no thread before a topic needs one.
 package final class DerivingService: Service {
     private struct State {
-        var runner: ServiceRunner?
+        /// It has the runner.
+        var idle: IdleLinks?
         var links: Set<SourceLink> = []
+        /// The end of the image for which all links were begun; nil once a link has ended, since a later image may need it.
+        var followedEnd: Offset?
         /// A number for each topic's connections.
         var numbers: [Uuid: Int] = [:]
         var nextNumber: Int = 0
@@ -40,17 +45,15 @@ package final class DerivingService: Service {
         execution = context.execution
     }
 
-    deinit { state.withLock { $0.runner }?.cancelTasks() }
+    deinit { state.withLock { $0.idle }?.waits.runner.cancelTasks() }
 
-    private func runner(on broker: BrokerCore) -> ServiceRunner {
+    private func idleLinks(on broker: BrokerCore) -> IdleLinks {
         state.withLock { state in
-            let runner: ServiceRunner =
-                state.runner
-                ?? ServiceRunner(
-                    on: broker,
-                    queue: WorkQueue(name: "strom-derive", .serial, execution: execution))
-            state.runner = runner
-            return runner
+            if let idle = state.idle { return idle }
+            let queue: WorkQueue = WorkQueue(name: "strom-derive", .serial, execution: execution)
+            let idle: IdleLinks = IdleLinks(ReplicaWaits(ServiceRunner(on: broker, queue: queue)))
+            state.idle = idle
+            return idle
         }
     }
 
@@ -59,8 +62,8 @@ package final class DerivingService: Service {
         _ request: ReadSourceRequest, on broker: BrokerCore,
         _ done: @escaping @Sendable (ReadSourceResponse) -> Void
     ) {
-        let runner: ServiceRunner = runner(on: broker)
-        runner.start { done(try await SourceReader(request, runner).answer()) }
+        let waits: ReplicaWaits = idleLinks(on: broker).waits
+        waits.runner.start { done(try await SourceReader(request, waits).answer()) }
     }
 
     /// Answers on the controller, with the offset of the metadata that must be committed first; nil on other nodes.
@@ -81,10 +84,16 @@ package final class DerivingService: Service {
         }
     }
 
-    /// Starts a follower for each broker from which a partition that this one leads is derived.
+    /// Starts a follower for each broker from which a partition that this one leads is derived, and wakes those that the image concerns.
     private func followSources(on broker: BrokerCore) {
         let image: MetadataImage = broker.image
-        guard !image.derivedTopics.isEmpty, broker.isServing, !image.awaitsUpgrade else { return }
+        let mayBegin: Bool = broker.isServing && !image.awaitsUpgrade
+        let (knownEnd, idle) = state.withLock {
+            (exchange(&$0.followedEnd, with: mayBegin ? image.end : nil), $0.idle)
+        }
+        guard knownEnd != image.end else { return }
+        idle?.review(image)
+        guard mayBegin else { return }
         for name in image.derivedTopics.sorted() {
             guard let derivation = image.topics[name].flatMap({ Derivation($0.id, in: image) })
             else { continue }
@@ -103,10 +112,11 @@ package final class DerivingService: Service {
             return state.numbers[link.topic]
         }
         guard let number else { return }
-        let runner: ServiceRunner = runner(on: broker)
-        runner.start { [weak self, context] in
-            try await SourceFollower(link, connection: number, runner, context).run()
+        let idle: IdleLinks = idleLinks(on: broker)
+        idle.waits.runner.start { [weak self, context] in
+            try await SourceFollower(link, connection: number, idle, context).run()
             self?.state.withLock { state in
+                state.followedEnd = nil
                 state.links.remove(link)
                 if !state.links.contains(where: { $0.topic == link.topic }) {
                     state.numbers[link.topic] = nil
@@ -123,6 +133,7 @@ package final class DerivingService: Service {
         [
             PeriodicTask { [self] round in
                 context.round.withLock { $0 = round }
+                state.withLock { $0.idle }?.review(round, on: broker)
                 guard !broker.image.awaitsUpgrade else { return }
                 followSources(on: broker)
                 context.proceed(on: broker)
@@ -134,5 +145,5 @@ package final class DerivingService: Service {
         context.writeMetrics(to: &page)
     }
 
-    package func stop() { state.withLock { $0.runner }?.stop(waitingMs: 1000) }
+    package func stop() { state.withLock { $0.idle }?.waits.runner.stop(waitingMs: 1000) }
 }

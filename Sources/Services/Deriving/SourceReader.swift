@@ -17,31 +17,50 @@ struct SourceReader {
     private typealias Answer = ReadSourceResponse.Partitions
 
     private let request: ReadSourceRequest
-    private let runner: ServiceRunner
+    private let waits: ReplicaWaits
+    private var runner: ServiceRunner { waits.runner }
+    /// The replica of each partition in the request.
+    let replicas: [Replica?]
 
+    /// A request that waits longer than `usual` comes from an idle table, and none waits longer than `idle`.
+    static let waitMs: (usual: Int32, idle: Int32) = (500, 60_000)
     /// An answer ends after the batch that brings it to this size.
     private static let usualBytes: Int = 1 << 20
 
-    init(_ request: ReadSourceRequest, _ runner: ServiceRunner) {
+    init(_ request: ReadSourceRequest, _ waits: ReplicaWaits) {
         self.request = request
-        self.runner = runner
+        self.waits = waits
+        replicas = request.partitions.map {
+            waits.runner.broker.replica(of: request.topicId, $0.index)
+        }
+    }
+
+    /// Whether a partition has records for the request; an idle table must also learn at once that it cannot be read.
+    var hasNews: Bool {
+        zip(replicas, request.partitions).contains { replica, asked in
+            let ends: LeaderEnds? = replica?.leaderEnds
+            return ends?.lastStableOffset.rawValue ?? 0 > asked.offset
+                || request.maxWaitMs > Self.waitMs.usual
+                    && ends?.epoch.rawValue != asked.leaderEpoch
+        }
     }
 
     /// Waits until a partition has something to tell, or the request's time is up.
     func answer() async throws -> ReadSourceResponse {
-        let replicas: [Replica?] = request.partitions.map {
-            runner.broker.replica(of: request.topicId, $0.index)
-        }
         var expiredEnds: [Int32: Int64] = [:]
+        var unprepared: [(Replica, Asked)] = []
         for case (let replica?, let asked) in zip(replicas, request.partitions) {
-            prepare(replica, for: asked)
+            if !prepare(replica, for: asked) { unprepared.append((replica, asked)) }
             if !asked.expired.isEmpty {
                 expiredEnds[asked.index] = expire(in: replica, asked)?.rawValue
             }
         }
-        try await runner.wait(during: runner.next(Int64(min(request.maxWaitMs, 10_000)))) {
-            zip(replicas, request.partitions).contains { replica, asked in
-                replica?.leaderEnds?.lastStableOffset.rawValue ?? 0 > asked.offset
+        let time: Range<Instant> = runner.next(Int64(min(request.maxWaitMs, Self.waitMs.idle)))
+        if !time.isEmpty, !hasNews {
+            // The shortest pause lets a steady stream of small batches share rounds.
+            try await runner.backOff(since: time.lowerBound)
+            try await waits.wait(for: replicas.compactMap(\.self), before: time.upperBound) {
+                hasNews
             }
         }
         var response: ReadSourceResponse = ReadSourceResponse()
@@ -52,22 +71,29 @@ struct SourceReader {
             room -= answer.batches.count
             return answer
         }
+        // An input may have begun to lead meanwhile, and a table that finds nothing in it does not ask again soon.
+        for (replica, asked) in unprepared { _ = prepare(replica, for: asked) }
         return response
     }
 
     /// Renews the hold of an input, and brings one that was resumed to the offset at which its table goes on.
-    private func prepare(_ replica: Replica, for asked: Asked) {
-        guard request.firstEpoch < 0, let input = replica.configuration.definition.mergeInput,
-            let ends = replica.leaderEnds, ends.epoch.rawValue == asked.leaderEpoch
-        else { return }
+    ///
+    /// - Returns: false if the input does not lead in the request's epoch.
+    private func prepare(_ replica: Replica, for asked: Asked) -> Bool {
+        guard request.firstEpoch < 0, let input = replica.configuration.definition.mergeInput
+        else { return true }
+        guard let ends = replica.leaderEnds, ends.epoch.rawValue == asked.leaderEpoch else {
+            return false
+        }
         replica.hold(.changes(from: Offset(rawValue: asked.committedEnd)))
         replica.mergedRowBytes = Int(asked.rowBytes)
         let resumed: Offset = Offset(rawValue: input.resumption(of: asked.index).offset)
-        guard ends.end < resumed else { return }
+        guard ends.end < resumed else { return true }
         var batches: DerivedBatches = DerivedBatches(from: ends.end)
         batches.end(at: resumed)
         // The next request tries again.
         _ = try? batches.append(to: replica, in: ends.epoch, now: runner.broker.wallTime)
+        return true
     }
 
     /// Appends the tombstones of expired rows as a producer would, and returns their end; nil if the input refuses them.

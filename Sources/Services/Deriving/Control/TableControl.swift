@@ -14,6 +14,8 @@ import Telemetry
 /// It keeps nothing that the next controller could not learn from the metadata and from new reports.
 final class TableControl: Sendable {
     private let tables: Lock<[Uuid: TableProgress]> = Lock([:])
+    /// The topics that are being rescaled in the image with this end.
+    private let rescaled: Lock<(imageEnd: Offset, topics: [TopicImage])?> = Lock(nil)
     private let log: Log
 
     init(_ log: Log) { self.log = log }
@@ -57,15 +59,15 @@ final class TableControl: Sendable {
     /// Ends the phases that have taken too long, for which no report need come, and returns the alerts of switches that are put off.
     func proceed(on broker: BrokerCore) -> [NodeAlert] {
         let image: MetadataImage = broker.image
-        let topics: [TopicImage] =
-            broker.controller.isActive
-            ? image.derivedTopics.sorted().compactMap { image.topics[$0] } : []
+        let names: Set<String> = broker.controller.isActive ? image.derivedTopics : []
         tables.withLock { tables in
-            if tables.count > topics.count {
-                tables = tables.filter { id, _ in topics.contains { $0.id == id } }
+            if tables.count > names.count {
+                tables = tables.filter { id, _ in
+                    image.topics[id].map { names.contains($0.name) } == true
+                }
             }
         }
-        return topics.filter { $0.scaling?.attempt != nil }.compactMap { topic in
+        return (names.isEmpty ? [] : rescaledTopics(in: image)).compactMap { topic in
             var request: ControlTableRequest = ControlTableRequest(.report, topic: topic.name)
             request.topicId = topic.id
             _ = answer(request, on: broker)
@@ -76,6 +78,16 @@ final class TableControl: Sendable {
                     "the rescaling of \(topic.name) has put its switch off, and each try holds new transactions back",
                 advice: "`strom topic describe \(topic.name)` says what it waits for.")
         }
+    }
+
+    private func rescaledTopics(in image: MetadataImage) -> [TopicImage] {
+        if let known = rescaled.withLock({ $0 }), known.imageEnd == image.end {
+            return known.topics
+        }
+        let topics: [TopicImage] = image.derivedTopics.compactMap { image.topics[$0] }
+            .filter { $0.scaling?.attempt != nil }.sorted { $0.name < $1.name }
+        rescaled.withLock { $0 = (image.end, topics) }
+        return topics
     }
 
     private func decide(

@@ -48,6 +48,9 @@ final class ChangeMerger {
         self.context = context
     }
 
+    /// Whether the controller has yet to learn of skipped changes.
+    var hasUnsavedSkips: Bool { !notes.isEmpty }
+
     /// Tells the controller of skipped changes, and returns the alerts of some partitions.
     func conclude(_ partitions: [Int32], of derivation: Derivation) -> [NodeAlert] {
         guard let input = derivation.input else { return [] }

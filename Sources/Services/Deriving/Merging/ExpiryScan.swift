@@ -70,11 +70,8 @@ final class ExpiryScan {
             if isKept { next = reportedEnd }
             self.tombstones = nil
         }
-        guard let expiryMs = table.definition.mergeOptions.expiryMs,
-            let startMs = table.definition.state.expiryStartMs,
-            let round = context.round.withLock({ $0 }), round.trustsStamps,
-            case let limitMs = max(round.trustedTime.rawValue - Self.graceMs, 0) - expiryMs,
-            max(startMs, untimedMs) <= limitMs,
+        guard let (startMs, limitMs) = times(of: table, in: context.round.withLock { $0 }),
+            startMs <= limitMs,
             pausedUntil ?? runner.now <= runner.now
         else { return nil }
         if let postponed, postponed.changedMs <= limitMs {
@@ -99,6 +96,34 @@ final class ExpiryScan {
             problem = error.isRetriable ? nil : error.cause
             return nil
         }
+    }
+
+    /// Returns the time from which rows count at the earliest, and the time of the last change that is due; nil if none can be.
+    private func times(of table: TopicImage, in round: SchedulerRound?) -> (
+        startMs: Int64, limitMs: Int64
+    )? {
+        guard let expiryMs = table.definition.mergeOptions.expiryMs,
+            let startMs = table.definition.state.expiryStartMs, let round, round.trustsStamps
+        else { return nil }
+        return (
+            max(startMs, untimedMs), max(round.trustedTime.rawValue - Self.graceMs, 0) - expiryMs
+        )
+    }
+
+    /// Returns how long no step is due, unless the log or the settings change or a clock jumps.
+    func restMs(
+        atMost maxMs: Int64, in log: DerivedLog, of table: TopicImage, by context: DerivingContext
+    ) -> Int64 {
+        guard tombstones == nil, let round = context.round.withLock({ $0 }) else { return 0 }
+        guard let (startMs, limitMs) = times(of: table, in: round) else { return maxMs }
+        var firstMs: Int64 = postponed?.changedMs ?? .max
+        if next < log.committedEnd {
+            firstMs =
+                changedMs > round.wallTime.rawValue + Self.maxSkewMs
+                ? .min : min(firstMs, changedMs)
+        }
+        let dueMs: Int64 = max(firstMs, startMs, 0)
+        return dueMs - max(limitMs, dueMs - maxMs)
     }
 
     /// Notes where the tombstones of the last step end in the input; zero if its leader may not have written them.

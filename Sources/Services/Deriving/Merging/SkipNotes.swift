@@ -25,6 +25,9 @@ struct SkipNotes {
     /// The pause between two requests, while a partition waits for its note and otherwise.
     private static let pauseMs: (urgent: Int64, usual: Int64) = (100, 2000)
 
+    /// Whether the metadata has all skips.
+    var isEmpty: Bool { partitions.isEmpty }
+
     /// Returns whether a page that skips these changes may be appended.
     mutating func admit(_ skipped: SkippedChanges, in partition: Int32, _ input: MergeInput) -> Bool
     {
