@@ -57,6 +57,9 @@ package final class WorkQueue: Sendable {
         state.withLock { $0.width = max(threads, 1) }
     }
 
+    /// Whether a thread serves the queue; false after ``add(mayWait:_:)`` if the system has refused one.
+    package var hasThread: Bool { state.withLock { $0.threads > 0 } }
+
     // MARK: Adding work
 
     /// Adds work.

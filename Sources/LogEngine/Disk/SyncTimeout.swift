@@ -3,9 +3,11 @@ import Syscalls
 
 /// Lets the caller of a sync go on when the disk hangs.
 ///
-/// No system call has a timeout, so the sync runs on a thread of its own. When it takes too long the caller gets
+/// No system call has a timeout, so the sync runs on another thread. When it takes too long the caller gets
 /// `.inProgress`, and so do all callers until it has returned. If it fails in the end, the next sync of that path
 /// reports it (ST3).
+///
+/// Each caller borrows a queue with one thread, so no sync waits for another, and a steady load starts no thread.
 final class SyncTimeout: Sendable {
     private let calls: PendingCalls
     private let state: Lock<State>
@@ -19,6 +21,8 @@ final class SyncTimeout: Sendable {
         /// It doubles with each timeout, so that a disk which is only very slow gets its work done.
         var timeoutMs: Int64
         var unreported: [String: Errno] = [:]
+        /// The queues without a sync. The last one is used first, so that the threads of the others can end.
+        var queues: [WorkQueue] = []
     }
 
     private enum Progress {
@@ -54,16 +58,24 @@ final class SyncTimeout: Sendable {
         guard let spared, !path.hasPrefix(spared) else { return try sync() }
         guard !isHanging else { throw .inProgress }
         let progress = Monitor(Progress.awaited)
-        let started: Void? = try? ThreadGroup.startDetached(name: "strom-disk") { [self] in
+        let queue: WorkQueue =
+            state.withLock { $0.queues.popLast() }
+            ?? WorkQueue(name: "strom-disk", .urgent(threads: 1), execution: .threads)
+        queue.add { [self] in
             var failure: Errno?
             do throws(Errno) { try sync() } catch { failure = error }
             end(progress, of: path, with: failure)
         }
-        guard started != nil else { return try sync() }
-        try wait(for: progress, timeoutMs: timeoutMs)
+        if !queue.hasThread { queue.proceed(mayWait: true) }
+        let failure: Errno? = try wait(for: progress, timeoutMs: timeoutMs)
+        state.withLock { $0.queues.append(queue) }
+        if let failure { throw failure }
     }
 
-    private func wait(for progress: Monitor<Progress>, timeoutMs: Int64) throws(Errno) {
+    /// Returns the error of the sync, if it has one.
+    ///
+    /// - Throws: `.inProgress` if it still runs.
+    private func wait(for progress: Monitor<Progress>, timeoutMs: Int64) throws(Errno) -> Errno? {
         var waitedMs: Int64 = 0
         while true {
             waitedMs += Self.stepMs
@@ -84,7 +96,7 @@ final class SyncTimeout: Sendable {
             throw .inProgress
         }
         if waitedMs == Self.stepMs { state.withLock { $0.timeoutMs = minTimeoutMs } }
-        if let failure { throw failure }
+        return failure
     }
 
     private func end(_ progress: Monitor<Progress>, of path: String, with failure: Errno?) {
