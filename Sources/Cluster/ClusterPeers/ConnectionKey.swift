@@ -78,6 +78,9 @@ package struct ConnectionKey: Hashable, Sendable {
         /// Reads of the source of a derived log; each topic has a number, so that their waits do not add up.
         case derivation(Int)
 
+        /// Whether other threads send on the idle connection (``LentConnection``); it must be exclusive for that.
+        var isLent: Bool { if case .replication = self { true } else { false } }
+
         /// Whether a new request cancels the previous one.
         package var isExclusive: Bool {
             switch self {

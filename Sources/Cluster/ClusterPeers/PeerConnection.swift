@@ -24,7 +24,9 @@ final class PeerConnection {
     }
 
     let addresses: [PeerAddress]
+    private let key: ConnectionKey
     private let loop: EventLoop
+    private let inbox: PeerInbox
     private let names: PeerNames
     private let tickets: PeerTickets
     private let clientID: String
@@ -41,6 +43,8 @@ final class PeerConnection {
     private var sent: [Pending] = []
     private var lastCorrelationID: Int32 = 0
     private var idleTimer: Timers<() -> Void>.Token?
+    /// Set while the connection is a ``LentConnection``: the timer that takes it back.
+    private var loanTimer: Timers<() -> Void>.Token?
     /// The name that has led to a node which did not confirm its id, and when that name is resolved again.
     private var unconfirmed: (name: PeerAddress, address: SocketAddress, due: Instant)?
 
@@ -51,12 +55,14 @@ final class PeerConnection {
 
     /// Prepares a connection; `closed` is called once.
     init(
-        to addresses: [PeerAddress], on loop: EventLoop, names: PeerNames, tickets: PeerTickets,
-        clientID: String,
+        _ key: ConnectionKey, to addresses: [PeerAddress], on loop: EventLoop, inbox: PeerInbox,
+        names: PeerNames, tickets: PeerTickets, clientID: String,
         check: PeerCheck, security: ConnectionSecurity, closed: @escaping (PeerConnection) -> Void
     ) {
         self.addresses = addresses
+        self.key = key
         self.loop = loop
+        self.inbox = inbox
         self.names = names
         self.tickets = tickets
         self.clientID = clientID
@@ -80,6 +86,7 @@ final class PeerConnection {
     /// Ends all requests with this failure.
     func close(_ failure: PeerFailure) {
         if case .closed = phase { return }
+        takeBack()
         phase = .closed
         dial?.cancel()
         socket?.close()
@@ -216,16 +223,21 @@ final class PeerConnection {
     /// Whether a request was sent that has no response yet.
     var isAwaitingResponse: Bool { !sent.isEmpty }
 
-    /// Sends a request as soon as there is a connection.
+    /// Sends a request as soon as there is a connection; ``takeBack()`` comes first.
     func send(_ request: PeerRequest) {
         if let idleTimer { loop.cancel(idleTimer) }
         idleTimer = nil
-        let deadline = loop.now.advanced(byMilliseconds: request.timeoutMs)
-        let timer = loop.schedule(at: deadline) { [weak self] in self?.expire() }
-        waiting.append(Pending(request: request, deadline: deadline, timer: timer))
+        waiting.append(timed(request, until: loop.now.advanced(byMilliseconds: request.timeoutMs)))
         sendWaiting()
         restIfIdle()
         resolveAgainIfDue()
+    }
+
+    private func timed(_ request: PeerRequest, until deadline: Instant) -> Pending {
+        let timer: Timers<() -> Void>.Token = loop.schedule(at: deadline) { [weak self] in
+            self?.expire()
+        }
+        return Pending(request: request, deadline: deadline, timer: timer)
     }
 
     /// Ends the requests that were not sent yet.
@@ -255,18 +267,54 @@ final class PeerConnection {
         if case .loggingIn(let login, let versions) = phase {
             return logIn(login, versions, frame)
         }
+        takeBack()
         guard let first = sent.first, frame.correlationID == first.correlationID else {
             return close(.malformed)
         }
         sent.removeFirst()
         loop.cancel(first.timer)
         guard first.request.succeed(frame, version: first.version) else { return close(.malformed) }
-        restIfIdle()
+        if !lend() { restIfIdle() }
     }
 
     private func fail(_ pending: Pending, _ failure: PeerFailure) {
         loop.cancel(pending.timer)
         pending.request.fail(failure)
+    }
+
+    // MARK: Lending
+
+    /// Lets another thread send the next request, unless that may need a new login or a lookup of the name.
+    private func lend() -> Bool {
+        let end: Instant = loop.now.advanced(byMilliseconds: LentConnection.maxMs)
+        guard key.purpose.isLent, case .ready(let versions) = phase, sent.isEmpty, waiting.isEmpty,
+            unconfirmed == nil, end < sessionEnd ?? .distantFuture, let socket = socket?.lendable
+        else { return false }
+        loanTimer = loop.schedule(at: end) { [weak self] in
+            self?.takeBack()
+            self?.restIfIdle()
+        }
+        let lent: LentConnection = LentConnection(
+            socket, to: addresses, versions: versions, correlationID: lastCorrelationID &+ 1)
+        inbox.lend(lent, as: key)
+        return true
+    }
+
+    /// Ends a loan, and takes over the request that was sent during it.
+    func takeBack() {
+        guard let timer = loanTimer.take() else { return }
+        loop.cancel(timer)
+        guard let taken = inbox.takeBack(key) else { return }
+        var pending: Pending = timed(taken.request, until: taken.deadline)
+        lastCorrelationID &+= 1
+        pending.correlationID = lastCorrelationID
+        pending.version = taken.version
+        sent.append(pending)
+    }
+
+    /// Sends the end of the request that another thread has begun.
+    func send(_ bytes: [UInt8], leftOverOn lent: SharedSocket) {
+        socket?.send(bytes, leftOverOn: lent)
     }
 
     // MARK: Time

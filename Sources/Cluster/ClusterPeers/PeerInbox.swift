@@ -5,6 +5,8 @@ import Syscalls
 /// A message to the thread of ``Peers``.
 enum PeerCommand: Sendable {
     case request(PeerRequest, ConnectionKey, [PeerAddress])
+    /// The end of a request whose beginning was sent on a ``LentConnection``.
+    case leftOver([UInt8], ConnectionKey, SharedSocket)
     case close(ConnectionKey)
     case wake(Instant)
     /// The addresses of a name; none if it could not be resolved.
@@ -28,6 +30,9 @@ final class PeerInbox: Sendable {
     private struct State {
         var phase = Phase.idle
         var events: [PeerCommand] = []
+        /// Whether the thread has taken events, and not done them all yet.
+        var isReading: Bool = false
+        var lent: [ConnectionKey: LentConnection] = [:]
     }
 
     private let state = Lock(State())
@@ -66,6 +71,21 @@ final class PeerInbox: Sendable {
         waker?.wake()
     }
 
+    /// Returns the connection on which the caller must now send the request; nil if it has to be posted.
+    ///
+    /// A request never overtakes an event, such as an earlier request for its connection.
+    func borrow(
+        _ key: ConnectionKey, for request: PeerRequest, to addresses: [PeerAddress]
+    ) -> LentConnection? {
+        state.withLock { state in
+            guard case .running = state.phase, state.events.isEmpty, !state.isReading,
+                let index = state.lent.index(forKey: key),
+                state.lent.values[index].take(request, to: addresses)
+            else { return nil }
+            return state.lent.values[index]
+        }
+    }
+
     /// Posts the last event, and waits until the thread has ended.
     func stop() {
         let running: (Waker, ThreadGroup)? = state.withLock { state in
@@ -83,13 +103,24 @@ final class PeerInbox: Sendable {
 
     var isEmpty: Bool { state.withLock { $0.events.isEmpty } }
 
-    /// Takes all events.
-    func drain() -> [PeerCommand] {
-        state.withLock { state in
-            let events = state.events
-            state.events = []
-            return events
+    /// Takes all events, and calls `body` with each.
+    func drain(_ body: (PeerCommand) -> Void) {
+        let events: [PeerCommand] = state.withLock { state in
+            state.isReading = !state.events.isEmpty
+            return exchange(&state.events, with: [])
         }
+        guard !events.isEmpty else { return }
+        for event in events { body(event) }
+        state.withLock { $0.isReading = false }
+    }
+
+    func lend(_ connection: LentConnection, as key: ConnectionKey) {
+        state.withLock { $0.lent[key] = connection }
+    }
+
+    /// Ends the loan of a connection, and returns the request that was sent on it.
+    func takeBack(_ key: ConnectionKey) -> LentConnection.Sent? {
+        state.withLock { $0.lent.removeValue(forKey: key) }?.sent
     }
 
     /// Records that the thread failed to set up its loop and is exiting; the next event starts a new thread.

@@ -48,11 +48,13 @@ final class PeerLoop {
         for connection in Array(connections.values) { connection.close(.disconnected) }
     }
 
-    private func readInbox() { inbox.drain().forEach(read) }
+    private func readInbox() { inbox.drain(read) }
 
     private func read(_ event: PeerCommand) {
         switch event {
         case .request(let request, let key, let addresses): send(request, key, addresses)
+        case .leftOver(let bytes, let key, let socket):
+            connections[key]?.send(bytes, leftOverOn: socket)
         case .close(let key): connections[key]?.close(.disconnected)
         case .wake(let time): wake(at: time)
         case .resolved(let address, let found): names.finish(address, found)
@@ -64,7 +66,8 @@ final class PeerLoop {
     private func send(_ request: PeerRequest, _ key: ConnectionKey, _ addresses: [PeerAddress]) {
         if let connection = usableConnection(key, addresses) { return connection.send(request) }
         let connection = PeerConnection(
-            to: addresses, on: loop, names: names, tickets: tickets, clientID: settings.clientID,
+            key, to: addresses, on: loop, inbox: inbox, names: names, tickets: tickets,
+            clientID: settings.clientID,
             check: PeerCheck(of: key.end, clusterID: settings.clusterID),
             security: ConnectionSecurity(settings.security, for: key.purpose)
         ) { [weak self] closed in
@@ -81,6 +84,7 @@ final class PeerLoop {
         _ key: ConnectionKey, _ addresses: [PeerAddress]
     ) -> PeerConnection? {
         guard let connection = connections[key] else { return nil }
+        connection.takeBack()
         let isBusy = key.purpose.isExclusive && connection.isAwaitingResponse
         guard connection.addresses == addresses, !isBusy, !connection.needsNewLogin else {
             connection.close(.disconnected)

@@ -26,7 +26,7 @@ final class PeerSocket: Channel {
     /// ``Event/malformed``.
     var notify: (Event) -> Void = { _ in }
 
-    private let socket: Socket
+    private let shared: SharedSocket
     private let loop: EventLoop
     private var token: ChannelToken?
     private var interest = Readiness.writing
@@ -45,21 +45,29 @@ final class PeerSocket: Channel {
         connectingTo address: SocketAddress, on loop: EventLoop,
         tls: (context: TLSContext, name: String)? = nil
     ) throws(Errno) {
-        socket = try Socket.connecting(to: address)
+        let socket: Socket = try Socket.connecting(to: address)
         try socket.setKeepAlive(.default)
+        shared = SharedSocket(socket)
         self.loop = loop
         if let tls {
-            session = TLSSession(connecting: socket, to: tls.name, tls.context)
+            session = TLSSession(connecting: shared.socket, to: tls.name, tls.context)
             guard session != nil else { throw .outOfMemory }
             isShakingHands = true
         }
-        token = try loop.add(self, descriptor: socket.descriptor.rawValue, for: .writing)
+        token = try loop.add(self, descriptor: descriptor, for: .writing)
+    }
+
+    private var descriptor: CInt { shared.socket.descriptor.rawValue }
+
+    /// The socket, if another thread could write to it: it is open, without TLS, and has nothing left to send.
+    var lendable: SharedSocket? {
+        token != nil && session == nil && outgoing.isEmpty ? shared : nil
     }
 
     func close() {
         guard let token else { return }
         session?.end()
-        loop.remove(token, descriptor: socket.descriptor.rawValue)
+        loop.remove(token, descriptor: descriptor)
         self.token = nil
     }
 
@@ -73,7 +81,7 @@ final class PeerSocket: Channel {
     }
 
     private func finishConnecting() {
-        if let error = socket.connectionFailure() { return end(.closed(error)) }
+        if let error = shared.socket.connectionFailure() { return end(.closed(error)) }
         isConnected = true
         guard !isShakingHands else { return handshake() }
         watch()
@@ -108,7 +116,7 @@ final class PeerSocket: Channel {
     private func watch(for wanted: Readiness) {
         guard let token, wanted != interest else { return }
         interest = wanted
-        loop.change(token, descriptor: socket.descriptor.rawValue, to: wanted)
+        loop.change(token, descriptor: descriptor, to: wanted)
     }
 
     // MARK: Sending
@@ -118,6 +126,13 @@ final class PeerSocket: Channel {
         let isWaiting = !outgoing.isEmpty
         outgoing.append(bytes.bytes)
         if !isWaiting { flush() }
+    }
+
+    /// Sends what another thread has left over, unless that was meant for an earlier socket.
+    func send(_ bytes: [UInt8], leftOverOn socket: SharedSocket) {
+        guard socket === shared else { return }
+        outgoing.append(unsafe bytes.span.bytes)
+        flush()
     }
 
     private func flush() {
@@ -133,7 +148,7 @@ final class PeerSocket: Channel {
     }
 
     private func send(_ buffer: borrowing ByteBuffer) throws(Errno) -> Int? {
-        guard let session else { return try socket.send(buffer.bytes) }
+        guard let session else { return try shared.socket.send(buffer.bytes) }
         return try session.send(buffer.bytes)
     }
 
@@ -144,7 +159,7 @@ final class PeerSocket: Channel {
             let received: Int?
             do throws(Errno) {
                 received = try incoming.fill { room throws(Errno) in
-                    guard let session else { return try socket.receive(into: &room) }
+                    guard let session else { return try shared.socket.receive(into: &room) }
                     return try session.receive(into: &room)
                 }
             } catch {

@@ -10,6 +10,7 @@ package final class Peers: Sendable {
     /// Returns the addresses of a host name, or none; it may block.
     package typealias Resolver = @Sendable (PeerAddress) -> [SocketAddress]
 
+    private let clientID: String
     private let inbox: PeerInbox
     private let run: @Sendable (Waker) -> Void
 
@@ -31,6 +32,7 @@ package final class Peers: Sendable {
     ) {
         let inbox = PeerInbox()
         self.inbox = inbox
+        self.clientID = clientID
         let settings = PeerLoop.Settings(
             clientID: clientID, clusterID: clusterID, security: security, resolver: resolver,
             timer: timer)
@@ -56,7 +58,10 @@ package final class Peers: Sendable {
     ) {
         let request = PeerRequest(
             request, minimumVersion: minimumVersion, timeoutMs: timeoutMs, completion)
-        if !inbox.post(.request(request, key, addresses), run: run) {
+        if key.purpose.isLent, let lent = inbox.borrow(key, for: request, to: addresses) {
+            let rest: [UInt8] = lent.send(as: clientID)
+            if !rest.isEmpty { inbox.postIfRunning(.leftOver(rest, key, lent.socket)) }
+        } else if !inbox.post(.request(request, key, addresses), run: run) {
             request.fail(.disconnected)
         }
     }
