@@ -14,14 +14,15 @@ extension Replica {
     /// Writes down what only memory holds of the log: indexes, epochs, producers.
     ///
     /// The next start then begins where the log ends now. It happens outside the lock; one thread
-    /// calls it.
+    /// calls it. See ``LogEngine/PartitionLog/takeCheckpoint(maxBusyTail:)`` for `maxBusyTail`.
     ///
     /// - Returns: what the checkpoints are to hold; nil where there is nothing on the disk to tell of.
     @discardableResult
-    package func checkpoint() -> CheckpointRow? {
+    package func checkpoint(maxBusyTail: Int = 0) -> CheckpointRow? {
         let (checkpoint, sync) = state.withLock { state in
             let checkpoint =
-                state.isOnline && state.backing.keepsLog ? state.log?.takeCheckpoint() : nil
+                state.isOnline && state.backing.keepsLog
+                ? state.log?.takeCheckpoint(maxBusyTail: maxBusyTail) : nil
             state.isBeingWritten = checkpoint != nil
             return (checkpoint, state.takeSyncRequest())
         }

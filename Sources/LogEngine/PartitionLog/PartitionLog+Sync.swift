@@ -211,8 +211,11 @@ extension PartitionLog {
 
     /// What there is to write before the recovery point can move up to what is synced.
     ///
+    /// A checkpoint takes four syncs, which delay those of the journal. So a log that uses the journal, and has grown since
+    /// the last call, does without one while it has at most `maxBusyTail` bytes after its recovery point.
+    ///
     /// - Returns: nil where nothing has changed since the last one, or the disk refuses.
-    package func takeCheckpoint() -> LogCheckpoint? {
+    package func takeCheckpoint(maxBusyTail: Int = 0) -> LogCheckpoint? {
         guard isInService, held.isEmpty else { return nil }
         // The sync that this asks for takes the log out of service.
         if link.segment?.hasFailed == true { newNames.append(directory) }
@@ -222,6 +225,8 @@ extension PartitionLog {
             giveBackIdle()
             return nil
         }
+        let isBusy: Bool = link.isInUse && endOffset != endAtCheckpoint
+        if isBusy, 0 < tailByteCount, tailByteCount <= maxBusyTail, hasPlainTail { return nil }
         let aborted: (any DiskFile)?
         do throws(Errno) {
             aborted = try active?.writeTransactions(in: directory, on: disk)?.file

@@ -23,6 +23,25 @@ import Testing
         #expect(test.log.takeSyncWork() == nil)
     }
 
+    @Test func `a busy log in the journal gets a checkpoint when its tail is large or it rests`()
+        throws
+    {
+        let test = try JournaledLogs(2)
+        try test.appendToAll(rounds: 3)
+        let (first, second) = (test.members[0].log, test.members[1].log)
+        #expect(first.takeCheckpoint(maxBusyTail: 100)?.recoveryPoint.rawValue == 4)
+        #expect(second.takeCheckpoint(maxBusyTail: 10_000) == nil)
+        try test.appendToAll()
+        #expect(second.takeCheckpoint(maxBusyTail: 10_000) == nil)
+        #expect(second.takeCheckpoint(maxBusyTail: 10_000)?.recoveryPoint.rawValue == 5)
+    }
+
+    @Test func `a log outside the journal gets each checkpoint`() throws {
+        let test = try JournaledLogs(1) { $0.smallSyncs = 1000 }
+        try test.appendToAll(rounds: 3)
+        #expect(test.members[0].log.takeCheckpoint(maxBusyTail: 10_000) != nil)
+    }
+
     @Test func `segments that were rolled meanwhile are synced, oldest first`() throws {
         let test = try TestLog { $0.segmentBytes = 600 }
         for _ in 0..<12 { try test.append(2) }

@@ -33,6 +33,11 @@ struct StoredCheckpoints: Equatable {
 package final class Checkpoints: Sendable {
     private let core: BrokerCore
 
+    /// The bytes that all busy logs together may have after their recovery points; a start after a crash reads them.
+    private static let maxBusyTails: Int = 128 << 20
+    /// The limit for one of them: the four syncs of a checkpoint are few beside the small syncs of so many bytes.
+    private static let maxBusyTail: Int = 4 << 20
+
     init(_ core: BrokerCore) {
         self.core = core
     }
@@ -73,9 +78,10 @@ package final class Checkpoints: Sendable {
     /// - Returns: whether the checkpoints were written.
     @discardableResult
     func checkpoint(_ used: [Replica], meanwhile: () -> Void = {}) -> Bool {
+        let maxBusyTail: Int = min(Self.maxBusyTails / max(used.count, 1), Self.maxBusyTail)
         for replica in used {
             if core.isStopping { return false }
-            replica.checkpoint()
+            replica.checkpoint(maxBusyTail: maxBusyTail)
             core.storage.directory(of: replica)?.retirements.proceed()
             meanwhile()
             // A DeleteRecords request should not have to wait until all logs are done.
