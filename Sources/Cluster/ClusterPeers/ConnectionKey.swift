@@ -80,6 +80,9 @@ package struct ConnectionKey: Hashable, Sendable {
         /// One at a time, as for ``quorum``, because the read of an idle table waits long.
         case derivation(Int)
 
+        /// Whether other threads send on the idle connection (``LentConnection``); it must be exclusive for that.
+        var isLent: Bool { if case .replication = self { true } else { false } }
+
         /// Whether a new request cancels the previous one.
         package var isExclusive: Bool {
             switch self {
