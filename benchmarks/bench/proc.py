@@ -48,13 +48,13 @@ def write_calls(pid: int) -> int:
     return int(_named(_read(f"/proc/{pid}/io"))["syscw"])
 
 
-def await_rest(pids: list[int], seconds: float = 30) -> None:
-    """Waits until these processes use less than a tenth of a core each, or the seconds are over."""
+def await_rest(pids: list[int], seconds: float = 30, step: float = 0.5) -> None:
+    """Waits until these processes use less than a tenth of a core each for a step, or the seconds are over."""
     until = time.monotonic() + seconds
     while time.monotonic() < until:
         before = sum(map(cpu_clock, pids))
-        time.sleep(0.5)
-        if sum(map(cpu_clock, pids)) - before < 0.05 * len(pids):
+        time.sleep(step)
+        if sum(map(cpu_clock, pids)) - before < step / 10 * len(pids):
             return
 
 

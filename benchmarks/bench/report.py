@@ -1,7 +1,7 @@
 """The page: goals, ceilings, the start, a table for each kind of workload, and two drawings."""
 import os
 
-from . import comparison, feature_goals, features, goals, plots, regressions
+from . import comparison, feature_goals, features, goals, plots, regressions, survey_table
 from .figures import believed, number
 from .page import table
 from .tables import TABLES, Row
@@ -32,7 +32,7 @@ class Report:
         is_general = "start" in self.result or any(case["id"] != "W19" for case in self.result["cases"].values())
         parts = [self.head() + self.legend(), *((regressions.text(self.result), self.goals()) if is_general else ()), feature_goals.text(self.result),
                  comparison.text(self.result), self.machine(), self.start(), self.drawings(), *tables.values(), costs,
-                 *features.tables(self.result), self.notes()]
+                 *features.tables(self.result), survey_table.text(self.result), self.notes()]
         return "\n\n".join(part for part in parts if part)
 
     def summary(self):

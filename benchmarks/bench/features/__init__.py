@@ -15,6 +15,7 @@ from unittest.mock import patch
 
 from ..figures import cell
 from ..page import table
+from ..survey_table import INTERFACES, is_survey
 from ..workloads import Case
 
 Figures = Iterator[tuple[str, float]]
@@ -25,7 +26,7 @@ PAUSE: dict[str, Any] = dict(fault="freeze", victim="broker", producers="all", t
 # The most that a parameter is with --pace check.
 SMALL = {"seconds": 1, "samples": 1, "mebibytes": 16, "segments": 6, "partitions": 8, "topics": 10,
          "groups": 10, "schemas": 10, "stalled": 100, "commits": 1, "keys": 2000, "orders": 2000, "records": 20_000, "objects": 20,
-         "calls": 2, "acls": 30, "clients": 200, "few": 4}
+         "calls": 2, "acls": 30, "clients": 200, "few": 4, "percent": 2}
 
 
 def feature(key: str, function: str, title: str, given: dict[str, Any], rounds: int = 1, **more: Any) -> Case:
@@ -118,9 +119,10 @@ FEATURES = [
     feature("scan", "scan:measure", "filters over JSON in the HTTP API", dict(mebibytes=190, seconds=2), 5, brokers=1, settings=SERVED),
     feature("standby", "standby:measure", "the age of a standby's checkpoint, with a primary in another region",
             dict(groups=200, queues=0, topics=100, partitions=3, round_trip_ms=60, seconds=60), brokers=1, settings=SERVED),
+    *(feature(f"survey-{name}", "survey:measure", f"every feature through the interface {name}, at two sizes", dict(seed=1, percent=100, rows=""),
+              brokers=int(name == "kafka"), own=name != "kafka") for name in INTERFACES),
     feature("tables-rows", "rows:pages", "CPU for rows in Arrow, beside polars on one thread", dict(orders=400_000), 7),
     feature("tables-pruning", "rows:pruning", "CPU for one day of a hundred, beside a full scan", dict(orders=30_000), 5),
-    feature("tables-lookups", "rows:lookups", "CPU for POST /lookups", dict(orders=200_000, calls=20), 5),
     feature("tables-redis", "keys:batches", "look-ups in batches with a warm cache, beside Redis's GET",
             dict(keys=1_000_000, value_bytes=100, partitions=4, seconds=1, index="key", redis="redis-server"), 5, pinned=True),
     feature("tables-brokers", "rows:spread", "CPU of three brokers for POST /lookups, beside one",
@@ -176,7 +178,7 @@ def tables(result: dict[str, Any]) -> Iterator[str]:
     """A table for each workload, with a column for each broker. Ratios compare with the first broker, round by round."""
     for case in result["cases"].values():
         brokers = {name: rounds for name, rounds in case["brokers"].items() if rounds and "figures" in rounds[0]}
-        if not brokers:
+        if not brokers or is_survey(case):
             continue
         first, *others = brokers
         rows = []

@@ -193,12 +193,6 @@ def pruning(run: Any, given: Any) -> Figures:
     yield from feature_goals.beside(feature_goals.ONE_DAY, (loaded.microseconds() - before) / 1000, whole / 1000)
 
 
-def lookups(run: Any, given: Any) -> Figures:
-    loaded = run.kept(keyed, given.orders, 1, 1)
-    yield "a key among 1,000 in POST /lookups, µs", loaded.cpu_of_call(MAX_KEYS, given.calls) / MAX_KEYS
-    yield "a call with one key, µs", loaded.cpu_of_call(1, 25 * given.calls)
-
-
 def spread(run: Any, given: Any) -> Figures:
     both = [run.kept(keyed, given.orders, brokers, given.partitions) for brokers in (3, 1)]
     three, one = (each.cpu_of_call(MAX_KEYS, given.calls) / MAX_KEYS for each in both)
