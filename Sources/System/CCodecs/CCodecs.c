@@ -1,7 +1,7 @@
 #include "CCodecs.h"
 #include <stdatomic.h>
 
-void *zstd_exchange_spare(void *context) {
-    static void *_Atomic spare;
-    return atomic_exchange(&spare, context);
+void *zstd_exchange_spare(zstd_spare kind, void *context) {
+    static void *_Atomic spares[ZSTD_SPARE_COMPRESSOR + 1];
+    return atomic_exchange(&spares[kind], context);
 }

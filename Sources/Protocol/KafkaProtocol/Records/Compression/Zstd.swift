@@ -16,12 +16,17 @@ enum Zstd {
         through buffer: inout ByteBuffer, drain: Decompression.Drain
     ) throws(RecordBatchError) {
         let isShared: Bool = isUsualFrame(bytes)
-        let spare: OpaquePointer? = unsafe isShared ? OpaquePointer(zstd_exchange_spare(nil)) : nil
+        let kind: zstd_spare = isShared ? ZSTD_SPARE_USUAL_WINDOW : ZSTD_SPARE_NO_WINDOW
+        let spare: OpaquePointer? = unsafe OpaquePointer(zstd_exchange_spare(kind, nil))
         let context: OpaquePointer? = unsafe spare ?? ZSTD_createDCtx()
         precondition(unsafe context != nil, "zstd has no memory")
+        let firstSize: Int = unsafe ZSTD_sizeof_DCtx(context)
         defer {
+            // A small frame is expanded in one step, without a window, so its context is as good as new.
+            let lastSize: Int = unsafe ZSTD_sizeof_DCtx(context)
+            let isKept: Bool = isShared || lastSize == firstSize
             unsafe ZSTD_freeDCtx(
-                isShared ? OpaquePointer(zstd_exchange_spare(.init(context))) : context)
+                isKept ? OpaquePointer(zstd_exchange_spare(kind, .init(context))) : context)
         }
         unsafe ZSTD_DCtx_reset(context, ZSTD_reset_session_only)
         unsafe ZSTD_DCtx_setParameter(context, ZSTD_d_windowLogMax, maxWindowLog)
@@ -54,11 +59,22 @@ enum Zstd {
 
     static func compress(_ bytes: RawSpan, level: Int?, into buffer: inout ByteBuffer) {
         let level = min(max(level ?? 3, Int(ZSTD_minCLevel())), Int(ZSTD_maxCLevel()))
+        let kind: zstd_spare = ZSTD_SPARE_COMPRESSOR
+        let spare: OpaquePointer? = unsafe OpaquePointer(zstd_exchange_spare(kind, nil))
+        let context: OpaquePointer? = unsafe spare ?? ZSTD_createCCtx()
+        precondition(unsafe context != nil, "zstd has no memory")
+        defer {
+            // A new context costs more than a small input does. One that has grown beyond 256 KiB is not worth keeping.
+            let size: Int = unsafe ZSTD_sizeof_CCtx(context)
+            let isKept: Bool = size <= 256 << 10
+            unsafe ZSTD_freeCCtx(
+                isKept ? OpaquePointer(zstd_exchange_spare(kind, .init(context))) : context)
+        }
         buffer.append(upTo: ZSTD_compressBound(bytes.byteCount)) { output in
             unsafe bytes.withUnsafeBytes { input in
                 unsafe output.withUnsafeMutableBytes { output in
-                    let count = unsafe ZSTD_compress(
-                        output.baseAddress, output.count, input.baseAddress, input.count,
+                    let count = unsafe ZSTD_compressCCtx(
+                        context, output.baseAddress, output.count, input.baseAddress, input.count,
                         Int32(level))
                     precondition(ZSTD_isError(count) == 0, "zstd's bound was too small")
                     return count
