@@ -7,6 +7,8 @@ package struct FolderStore: ObjectStore {
     private let folder: String
     private let wasOpened: Lock<Bool> = Lock(false)
     private let counted = Lock(StoreTraffic())
+    /// The path of the last upload; while that exists, its folder has a durable name and need not be listed.
+    private let lastPath: Lock<String> = Lock("")
     /// Holds the objects that are being written.
     ///
     /// No key leads there, because it begins with a dot.
@@ -41,9 +43,13 @@ package struct FolderStore: ObjectStore {
         try ObjectKey.check(key)
         try open()
         let temporary = "\(incoming)/\(RandomBytes.integer())"
-        defer { try? FileSystem.remove(temporary) }
-        try write(body, to: temporary)
-        try attempt(key) { () throws(Errno) in try move(temporary, to: "\(folder)/\(key)") }
+        do throws(ObjectStoreError) {
+            try write(body, to: temporary)
+            try attempt(key) { () throws(Errno) in try move(temporary, to: "\(folder)/\(key)") }
+        } catch {
+            try? FileSystem.remove(temporary)
+            throw error
+        }
         counted.withLock { $0.count(uploaded: body.count) }
     }
 
@@ -137,10 +143,14 @@ package struct FolderStore: ObjectStore {
     /// Another call may delete the folder in between because it is still empty.
     private func move(_ temporary: String, to path: String) throws(Errno) {
         let parent = FileSystem.parent(of: path)
+        let last: String = lastPath.withLock { $0 }
         for attempt in 1... {
             do throws(Errno) {
-                try FileSystem.makeDurableDirectories(parent)
+                if !FileSystem.exists(last) || FileSystem.parent(of: last) != parent {
+                    try FileSystem.makeDurableDirectories(parent)
+                }
                 try FileSystem.rename(temporary, to: path)
+                lastPath.withLock { $0 = path }
                 return try FileSystem.syncDirectory(parent)
             } catch .noSuchFile where attempt < 10 && FileSystem.exists(temporary) {}
         }
