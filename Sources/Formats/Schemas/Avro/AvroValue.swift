@@ -21,7 +21,9 @@ package enum AvroValue: Sendable {
 
     /// The field of a record; null if there is none.
     package subscript(name: String) -> AvroValue {
-        members.first { $0.0 == name }?.1 ?? .null
+        guard case .record(let members) = self else { return .null }
+        for index in members.indices where members[index].0 == name { return members[index].1 }
+        return .null
     }
 
     /// The number of an int or a long.
@@ -47,7 +49,7 @@ extension AvroSchema {
     ///
     /// A field that a record lacks is null. A union takes the first branch that is null or not null, as the value is.
     package func append(_ value: AvroValue, to payload: inout [UInt8]) {
-        append(value, as: types[root], to: &payload)
+        append(value, as: root, to: &payload)
     }
 
     /// Reads the value that begins at `position`, and advances `position` past it.
@@ -57,13 +59,14 @@ extension AvroSchema {
         reader.position = position
         // Items may take no bytes, so their count needs a limit of its own.
         var budget = 4 * payload.count + 1024
-        let value = try read(types[root], from: &reader, depth: 0, &budget)
+        let value = try read(root, from: &reader, depth: 0, &budget)
         position = reader.position
         return value
     }
 
-    private func append(_ value: AvroValue, as type: AvroType, to payload: inout [UInt8]) {
-        switch (type.kind, value) {
+    /// Types are passed by their index, because a copy of one costs more than most values do.
+    private func append(_ value: AvroValue, as type: Int, to payload: inout [UInt8]) {
+        switch (types[type].kind, value) {
         case (.null, .null): break
         case (.boolean, .boolean(let truth)): payload.append(truth ? 1 : 0)
         case (.int, .long(let number)), (.long, .long(let number)), (.enum, .long(let number)):
@@ -74,37 +77,38 @@ extension AvroSchema {
             payload.append(littleEndian: number.bitPattern, count: 8)
         case (.bytes, .bytes(let bytes)), (.string, .bytes(let bytes)):
             payload.append(counted: bytes)
-        case (.fixed, .bytes(let bytes)) where bytes.count == type.size: payload += bytes
+        case (.fixed, .bytes(let bytes)) where bytes.count == types[type].size: payload += bytes
         case (.record, .record):
-            for field in type.fields {
-                append(value[field.name], as: types[field.type], to: &payload)
+            let fields: [AvroType.Field] = types[type].fields
+            for index in fields.indices {
+                append(value[fields[index].name], as: fields[index].type, to: &payload)
             }
         case (.array, .array(let items)):
             if !items.isEmpty { payload.append(long: items.count) }
-            for item in items { append(item, as: types[type.parts[0]], to: &payload) }
+            for item in items { append(item, as: types[type].parts[0], to: &payload) }
             payload.append(0)
         case (.map, .record(let entries)):
             if !entries.isEmpty { payload.append(long: entries.count) }
             for (key, item) in entries {
                 payload.append(counted: Array(key.utf8))
-                append(item, as: types[type.parts[0]], to: &payload)
+                append(item, as: types[type].parts[0], to: &payload)
             }
             payload.append(0)
         case (.union, _):
             let isNull = if case .null = value { true } else { false }
-            let branch = type.parts.firstIndex { (types[$0].kind == .null) == isNull } ?? 0
+            let branch = types[type].parts.firstIndex { (types[$0].kind == .null) == isNull } ?? 0
             payload.append(long: branch)
-            append(value, as: types[type.parts[branch]], to: &payload)
+            append(value, as: types[type].parts[branch], to: &payload)
         default: preconditionFailure("a value does not fit its Avro schema")
         }
     }
 
     private func read(
-        _ type: AvroType, from reader: inout PayloadReader, depth: Int, _ budget: inout Int
+        _ type: Int, from reader: inout PayloadReader, depth: Int, _ budget: inout Int
     ) throws(DataError) -> AvroValue {
         budget -= 1
         guard depth < 32, budget >= 0 else { throw DataError("a value has too many parts") }
-        switch type.kind {
+        switch types[type].kind {
         case .null: return .null
         case .boolean: return .boolean(try reader.fixed(UInt8.self) != 0)
         case .int, .enum: return .long(try reader.int())
@@ -112,18 +116,20 @@ extension AvroSchema {
         case .float: return .double(Double(Float(bitPattern: try reader.fixed(UInt32.self))))
         case .double: return .double(Double(bitPattern: try reader.fixed(UInt64.self)))
         case .bytes, .string: return .bytes(Self.copy(try reader.counted()))
-        case .fixed: return .bytes(Self.copy(try reader.take(type.size)))
+        case .fixed: return .bytes(Self.copy(try reader.take(types[type].size)))
         case .union:
             let branch = Int(try reader.int())
-            guard type.parts.indices.contains(branch) else {
+            guard types[type].parts.indices.contains(branch) else {
                 throw DataError("a union has no branch \(branch)")
             }
-            return try read(types[type.parts[branch]], from: &reader, depth: depth + 1, &budget)
+            return try read(types[type].parts[branch], from: &reader, depth: depth + 1, &budget)
         case .record:
             var fields: [(String, AvroValue)] = []
-            for field in type.fields {
-                let value = try read(types[field.type], from: &reader, depth: depth + 1, &budget)
-                fields.append((field.name, value))
+            let own: [AvroType.Field] = types[type].fields
+            fields.reserveCapacity(own.count)
+            for index in own.indices {
+                let value = try read(own[index].type, from: &reader, depth: depth + 1, &budget)
+                fields.append((own[index].name, value))
             }
             return .record(fields)
         case .array, .map:
@@ -131,15 +137,15 @@ extension AvroSchema {
             var items: [AvroValue] = []
             while case let count = try reader.block(), count > 0 {
                 for _ in 0..<count {
-                    if type.kind == .map {
+                    if types[type].kind == .map {
                         let key = Self.copy(try reader.counted())
                         keys.append(String(decoding: key, as: UTF8.self))
                     }
                     items.append(
-                        try read(types[type.parts[0]], from: &reader, depth: depth + 1, &budget))
+                        try read(types[type].parts[0], from: &reader, depth: depth + 1, &budget))
                 }
             }
-            return type.kind == .map ? .record(Array(zip(keys, items))) : .array(items)
+            return types[type].kind == .map ? .record(Array(zip(keys, items))) : .array(items)
         }
     }
 
