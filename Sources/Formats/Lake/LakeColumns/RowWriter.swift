@@ -151,10 +151,18 @@ package struct RowWriter: ~Copyable {
     package mutating func append(
         _ record: borrowing Record, at place: RowOrigin, to rows: inout RowGroup
     ) -> Bool {
+        let isGood: Bool = begin(record, at: place, in: &rows)
+        rows.endRow()
+        return isGood
+    }
+
+    /// Does the same, but leaves the row for the caller to end or to discard.
+    @inline(__always) package mutating func begin(
+        _ record: borrowing Record, at place: RowOrigin, in rows: inout RowGroup
+    ) -> Bool {
         swap(&cells.rows, &rows)
         let isGood = fill(record, at: place)
         swap(&cells.rows, &rows)
-        rows.endRow()
         return isGood
     }
 

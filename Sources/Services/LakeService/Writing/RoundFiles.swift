@@ -12,6 +12,8 @@ final class RoundFiles: RoundOutput {
     private let fields: [Field]
     private let spec: PartitionSpec
     private let sourceLeaves: [Int]
+    /// Whether a partition value is known only once its record is decoded.
+    private let decodesSources: Bool
     private let destination: NewFiles
     private let memory: HeldMemory
     private var values: PartitionValues
@@ -32,6 +34,8 @@ final class RoundFiles: RoundOutput {
     /// A round ends at these limits, which bound the spool and the memory for the files' footers.
     private static let maxBytes = 256 << 20
     private static let maxChunks = 50_000
+    /// A larger key or value is not tried in the current file, whose buffers would keep the room of a discarded row.
+    private static let maxTriedBytes: Int = 4096
     /// Maintenance and readers that follow a table choose files by the bounds of these columns.
     private static let searchedColumns: [RecordColumn] = [
         .partition, .leaderEpoch, .offset, .timestamp, .schemaID,
@@ -41,6 +45,8 @@ final class RoundFiles: RoundOutput {
         self.fields = fields
         self.spec = spec
         sourceLeaves = spec.sourceLeaves(in: fields)
+        let known: [Int] = [RecordColumn.partition, .offset, .timestamp].map { $0.id }
+        decodesSources = spec.parts.contains { !known.contains($0.source.id) }
         self.destination = destination
         memory = HeldMemory(in: destination.lake.context.memory)
         values = PartitionValues(for: destination)
@@ -60,25 +66,57 @@ final class RoundFiles: RoundOutput {
     func append(_ record: borrowing Record, at place: RowOrigin, with writer: inout RowWriter)
         -> Bool?
     {
-        for index in spec.parts.indices {
-            let source = writer.value(ofField: spec.parts[index].source.id, in: record, at: place)
-            let own = spec.parts[index].value(for: source)
-            if own != value[index] {
-                value[index] = own
-                current = nil
-            }
-        }
-        if current == nil {
-            current =
-                open.count < maxOpenFiles || !values.isFull ? self.place(of: value) : values[value]
-        }
-        guard let current else { return nil }
         do throws(LakeError) {
+            if decodesSources {
+                if let bytes = record.value, bytes.byteCount > Self.maxTriedBytes { current = nil }
+                if let bytes = record.key, bytes.byteCount > Self.maxTriedBytes { current = nil }
+                let isGood: Bool? = try add(to: current ?? maxOpenFiles) {
+                    appendIfCurrent(record, at: place, with: &writer, to: &$0)
+                }
+                if isGood != nil { return isGood }
+            } else {
+                for index in spec.parts.indices {
+                    let id: Int = spec.parts[index].source.id
+                    note(writer.value(ofField: id, in: record, at: place), of: index)
+                }
+            }
+            if current == nil {
+                let hasRoom: Bool = open.count < maxOpenFiles || !values.isFull
+                current = hasRoom ? self.place(of: value) : values[value]
+            }
+            guard let current else { return nil }
             return try add(to: current) { writer.append(record, at: place, to: &$0) }
         } catch {
             fault = error
             return nil
         }
+    }
+
+    /// Decodes a record into the rows of the current value, which most records share with the one before.
+    ///
+    /// If it has another value, this notes that value, discards the row, and returns nil.
+    private func appendIfCurrent(
+        _ record: borrowing Record, at place: RowOrigin, with writer: inout RowWriter,
+        to rows: inout RowGroup
+    ) -> Bool? {
+        let isGood: Bool = writer.begin(record, at: place, in: &rows)
+        for index in sourceLeaves.indices {
+            note(rows.openValue(of: sourceLeaves[index]), of: index)
+        }
+        guard current != nil else {
+            rows.discardRow()
+            return nil
+        }
+        rows.endRow()
+        return isGood
+    }
+
+    /// Takes the source of one part of a record's partition value.
+    private func note(_ source: Bound?, of index: Int) {
+        let own: Bound? = spec.parts[index].value(for: source)
+        guard own != value[index] else { return }
+        value[index] = own
+        current = nil
     }
 
     /// Adds copies of the rows with these ascending numbers; the caller must limit how many values they have.
@@ -96,7 +134,7 @@ final class RoundFiles: RoundOutput {
         }
     }
 
-    /// Has `write` add rows for the value at a place; only one if the table is partitioned.
+    /// Has `write` add rows for the value at a place; at most one if the table is partitioned.
     @inline(__always) private func add<Result>(
         to place: Int, _ write: (inout RowGroup) -> Result
     ) throws(LakeError) -> Result {
@@ -108,7 +146,7 @@ final class RoundFiles: RoundOutput {
             rowBytes += file.rows.byteCount - before
         } else {
             result = write(&buckets.row)
-            try buckets.add(to: place - maxOpenFiles)
+            if buckets.row.rowCount > 0 { try buckets.add(to: place - maxOpenFiles) }
         }
         if rowBytes >= maxRowBytes { try makeRoom() }
         return result
