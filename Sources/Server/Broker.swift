@@ -222,15 +222,15 @@ extension Broker {
         }
         var listeners: [BoundListener] = []
         for (endpoint, tls) in zip(endpoints, certificates) {
-            let hasTwin = endpoints.contains {
+            let sharesPort = endpoints.contains {
                 $0.name != endpoint.name && $0.port == endpoint.port && $0.port != 0
             }
             let listener: BoundListener
             do {
                 listener = try bound(
                     endpoint, startup,
-                    sparePorts: endpoint == endpoints[0] ? startup.sparePorts : [], isHalf: hasTwin,
-                    tls: tls)
+                    sparePorts: endpoint == endpoints[0] ? startup.sparePorts : [],
+                    isHalf: sharesPort, tls: tls)
             } catch {
                 // A single broker can run without the listener for other nodes.
                 guard configuration.roles.isBroker, !configuration.listeners.contains(endpoint),

@@ -47,10 +47,10 @@ extension MirrorOptions {
             standby.entry)
         let answer: MetadataResponse? =
             isForced ? try? source?.metadata(of: entries.map(\.name)) : nil
-        let meant: Set<String> = Set(
+        let sourceIDs: Set<String> = Set(
             entries.map(\.source).filter { $0.id == answer?.clusterId || $0.address == from }.map(
                 \.id))
-        if isForced, meant.isEmpty, Set(entries.map(\.source.id)).count > 1 {
+        if isForced, sourceIDs.isEmpty, Set(entries.map(\.source.id)).count > 1 {
             let addresses: String = Set(entries.map(\.source.address)).sorted().joined(
                 separator: " or ")
             throw Failure(
@@ -64,7 +64,7 @@ extension MirrorOptions {
         for entry in entries {
             if entry.lacksOriginal {
                 reasons[entry.name] = entry.reason
-            } else if isForced, !meant.isEmpty, !meant.contains(entry.source.id) {
+            } else if isForced, !sourceIDs.isEmpty, !sourceIDs.contains(entry.source.id) {
                 reasons[entry.name] = "topic \(entry.name) is copied from \(entry.source.address)"
             } else if entry.source.id == answer?.clusterId, let original = originals[entry.name],
                 try original.errorCode == ErrorCode.unknownTopicOrPartition.rawValue

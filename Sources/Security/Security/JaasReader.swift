@@ -49,7 +49,7 @@ struct JaasReader {
             guard case .word(let key) = token, try next() == .symbol("="),
                 case .word(let value) = try next()
             else { throw error("an option must be key=\"value\", and ; must end the entry") }
-            if let twin = options.index(forKey: key), ExactName(options[twin].key) != ExactName(key)
+            if let same = options.index(forKey: key), ExactName(options[same].key) != ExactName(key)
             {
                 throw error("two options differ only in their Unicode spelling")
             }

@@ -33,13 +33,13 @@ struct JoinChecks {
             let cluster = try? QuorumDiscovery.connection(to: server, access)?.ask(
                 DescribeClusterRequest())
             guard let cluster else { continue }
-            guard let twin = cluster.brokers.first(where: { $0.brokerId == configuration.nodeID })
+            guard let other = cluster.brokers.first(where: { $0.brokerId == configuration.nodeID })
             else { return }
             let address = QuorumConfiguration.Address(
-                host: twin.host, port: UInt16(clamping: twin.port))
+                host: other.host, port: UInt16(clamping: other.port))
             guard QuorumDiscovery.connection(to: address, access) != nil else { return }
             throw Failure(
-                "another broker of the cluster has the node id \(twin.brokerId): it runs at \(address)",
+                "another broker of the cluster has the node id \(other.brokerId): it runs at \(address)",
                 advice:
                     "Leave out node.id to get a free one, or choose one with --override node.id=ID."
             )

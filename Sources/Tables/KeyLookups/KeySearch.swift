@@ -71,10 +71,10 @@ package struct KeySearch {
         first: [UInt8], last: [UInt8]
     )? {
         func bytes(_ text: String?, _ digit: Character) -> [UInt8]? {
-            let filler: String = [8, 4, 4, 4, 12].map { String(repeating: digit, count: $0) }
+            let padding: String = [8, 4, 4, 4, 12].map { String(repeating: digit, count: $0) }
                 .joined(separator: "-")
             let start: String = text ?? ""
-            return try? KeyFormat.binaryUUID.bytes(of: start + filler.dropFirst(start.count))
+            return try? KeyFormat.binaryUUID.bytes(of: start + padding.dropFirst(start.count))
         }
         guard !prefix.isEmpty || from != nil || to != nil, let low = bytes(prefix, "0"),
             let high = bytes(prefix, "f"),

@@ -71,8 +71,8 @@ extension ListenerEndpoint {
         }
         guard key == "listeners" else { return }
         for (index, endpoint) in endpoints.enumerated() where endpoint.port != 0 {
-            let twins = endpoints[..<index].filter { $0.port == endpoint.port }
-            guard twins.allSatisfy({ $0.isIPv6 != endpoint.isIPv6 }) else {
+            let onPort = endpoints[..<index].filter { $0.port == endpoint.port }
+            guard onPort.allSatisfy({ $0.isIPv6 != endpoint.isIPv6 }) else {
                 throw .conflict([key], "\(key) has two listeners on port \(endpoint.port)")
             }
         }

@@ -186,11 +186,11 @@ package struct SecurityReview {
             return " on the admin listener, which has only the settings of the start. "
                 + "Change listener.name.LISTENER.\(key) instead"
         }
-        let meant = listeners.filter { name, security in
+        let affected = listeners.filter { name, security in
             name != admin && need.isMet(by: security)
                 && (key != Self.clientAuthentication || security == .ssl)
         }.keys
-        guard let first = meant.min(), meant.allSatisfy({ own($0) ?? value != value }) else {
+        guard let first = affected.min(), affected.allSatisfy({ own($0) ?? value != value }) else {
             return nil
         }
         return ": \(SettingValues.prefix(of: first))\(key) is stronger"
@@ -351,9 +351,9 @@ package struct SecurityReview {
         }
         let candidates = guarded + Self.safeguards + Self.plugins + choices(madeBy: value)
         let key =
-            Self.meant(by: text, among: candidates)
+            Self.closest(to: text, among: candidates)
             ?? (bare == text
-                ? candidates.first { $0 == own + text } : Self.meant(by: bare, among: candidates))
+                ? candidates.first { $0 == own + text } : Self.closest(to: bare, among: candidates))
             ?? (bare.hasPrefix("authoriz") && value.hasSuffix("Authorizer")
                 ? Self.authorization[0] : nil)
         if let key {
@@ -367,14 +367,14 @@ package struct SecurityReview {
         // Behind a listener's prefix the key can begin at any dot. Plugins have prefixes of their own.
         for dot in bare.indices where bare.hasPrefix("listener") && bare[dot] == "." {
             let tail = String(bare[dot...].dropFirst())
-            guard let key = Self.meant(by: tail, among: guarded) else { continue }
+            guard let key = Self.closest(to: tail, among: guarded) else { continue }
             return .lost("it is not a setting; did you mean listener.name.LISTENER.\(key)?")
         }
         return nil
     }
 
     /// The candidate that a name nearly is, unless it is nearer to another setting.
-    private static func meant(by name: String, among candidates: [String]) -> String? {
+    private static func closest(to name: String, among candidates: [String]) -> String? {
         if name.hasPrefix(clientAuthentication) { return clientAuthentication }
         guard nearest(to: name, among: candidates) != nil else { return nil }
         return nearest(to: name, among: BrokerSettings.all.map(\.name)).flatMap {

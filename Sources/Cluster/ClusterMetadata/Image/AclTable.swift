@@ -261,9 +261,9 @@ extension String {
     /// Both find the same resource, but their prefixes differ in length.
     fileprivate var spellings: [String] {
         guard utf8.contains(where: { $0 >= 0x80 }) else { return [self] }
-        let twins: [UInt32: Unicode.Scalar] = [0x212A: "K", 0x037E: ";", 0x1FEF: "`"]
+        let ascii: [UInt32: Unicode.Scalar] = [0x212A: "K", 0x037E: ";", 0x1FEF: "`"]
         var plain = ""
-        for scalar in unicodeScalars { plain.unicodeScalars.append(twins[scalar.value] ?? scalar) }
+        for scalar in unicodeScalars { plain.unicodeScalars.append(ascii[scalar.value] ?? scalar) }
         return [self, plain]
     }
 }

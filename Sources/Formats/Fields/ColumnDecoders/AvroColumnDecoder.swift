@@ -36,10 +36,10 @@ struct AvroColumnDecoder: ~Escapable {
     @inline(never) func fill(default index: Int, _ repetition: Int, _ cells: inout Cells)
         throws(DataError)
     {
-        var filler = AvroColumnDecoder(texts, steps: steps, texts: texts, printers: printers)
-        filler.reader.position = steps[index].payload.lowerBound
+        var decoder = AvroColumnDecoder(texts, steps: steps, texts: texts, printers: printers)
+        decoder.reader.position = steps[index].payload.lowerBound
         try cells.spend(steps[index].payload.count)
-        try filler.call(index, repetition, &cells)
+        try decoder.call(index, repetition, &cells)
     }
 
     /// Decodes one value.

@@ -128,14 +128,14 @@ private struct Program: ~Copyable {
         switch format {
         case .plain: try Self.fill(steps[root], with: payload, &cells)
         case .avro:
-            var filler = AvroColumnDecoder(payload, steps: steps, texts: texts, printers: printers)
-            try filler.fill(root, &cells)
+            var decoder = AvroColumnDecoder(payload, steps: steps, texts: texts, printers: printers)
+            try decoder.fill(root, &cells)
         case .protobuf:
             try ProtobufColumnDecoder(payload, steps: steps, texts: texts, printers: printers).fill(
                 root, &cells)
         case .json:
-            var filler = JSONColumnDecoder(JSONScanner(payload), steps: steps, texts: texts)
-            try filler.fill(root, &cells)
+            var decoder = JSONColumnDecoder(JSONScanner(payload), steps: steps, texts: texts)
+            try decoder.fill(root, &cells)
         }
     }
 

@@ -90,8 +90,8 @@ struct ProfileChanges: ParsableArguments {
         try protect(&values, withLogin: logsIn || mechanism != nil, withTLS: usesTLS)
         for name in new.keys.sorted() {
             let isUnknown = !Self.known.contains { name.hasPrefix($0) }
-            if let meant = nearest(to: name, among: Self.essential), meant != name {
-                Notice.print("no command reads the property \(name); did you mean \(meant)?")
+            if let similar = nearest(to: name, among: Self.essential), similar != name {
+                Notice.print("no command reads the property \(name); did you mean \(similar)?")
             } else if isUnknown, given.contains(where: { $0.key == name }) {
                 Notice.print("no command reads the property \(name)")
             }

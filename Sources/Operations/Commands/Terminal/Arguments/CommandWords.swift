@@ -171,8 +171,8 @@ struct CommandWords {
 
     private static func replacePhrase(_ arguments: inout [String]) {
         for count in [2, 1] where arguments.count >= count {
-            guard let meant = phrases[arguments[..<count].joined(separator: " ")] else { continue }
-            let words = meant.split(separator: " ").map(String.init)
+            guard let phrase = phrases[arguments[..<count].joined(separator: " ")] else { continue }
+            let words = phrase.split(separator: " ").map(String.init)
             arguments.replaceSubrange(..<count, with: words)
             return
         }
