@@ -1,5 +1,6 @@
 import Administration
 import Commands
+import Configuration
 import Encoding
 import KafkaClient
 import KafkaMessages
@@ -66,7 +67,8 @@ struct ClusterAccess: Sendable {
     /// The login with the content of its keytab, since brokers read no file for a request.
     private func withKeys(_ login: KerberosCredentials) throws(ClientError) -> SaslCredentials {
         // In Base64 it must fit into a string of the protocol.
-        guard case .keytab(let path) = login.keys, let keytab = try? FileSystem.contents(of: path),
+        guard case .keytab(let path) = login.keys,
+            let keytab = try? InputLimit.credentials.contents(of: path),
             keytab.count <= 24_000
         else {
             throw .loginFailed(

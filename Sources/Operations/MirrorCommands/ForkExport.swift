@@ -56,7 +56,7 @@ struct ForkExport {
         var count: Int = 0
         try forEachRecord(of: verdict) { record in
             count += 1
-            buffer += (record.json.text + "\n").utf8
+            buffer += record.jsonLine()
             guard buffer.count >= Self.bufferBytes else { return }
             try file.write(unsafe buffer.span.bytes)
             buffer = []

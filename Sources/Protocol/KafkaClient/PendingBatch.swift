@@ -7,42 +7,49 @@ import KafkaProtocol
 final class PendingBatch {
     let partition: Int32
     private var producer: (id: ProducerID, epoch: ProducerEpoch)?
-    /// Test it for nil before `optional?.member`: see docs/internals/style.md on `~Copyable` optionals.
-    private var builder: RecordBatchBuilder?
+    private let compression: Compression
+    private var builder: RecordBatchBuilder
     private var numbers: [Int] = []
     /// The producer's sequence number for the next record.
     private var sequence: Int32 = 0
 
-    init(partition: Int32, _ producer: (id: ProducerID, epoch: ProducerEpoch)?) {
+    init(
+        partition: Int32, _ producer: (id: ProducerID, epoch: ProducerEpoch)?,
+        _ compression: Compression
+    ) {
         self.partition = partition
         self.producer = producer
+        self.compression = compression
+        builder = RecordBatchBuilder(compression: compression)
     }
 
-    var byteCount: Int { builder == nil ? 0 : builder?.byteCount ?? 0 }
+    /// The size before compression; 0 without a record.
+    var byteCount: Int { numbers.isEmpty ? 0 : builder.byteCount }
 
     func append(
         timestamp: Int64, key: RawSpan?, value: RawSpan?,
-        headers: [(name: String, value: [UInt8]?)], compression: Compression, number: Int
+        headers: [(name: String, value: [UInt8]?)], number: Int
     ) {
-        var builder = self.builder.take() ?? RecordBatchBuilder(compression: compression)
         builder.append(timestamp: timestamp, key: key, value: value, headers: headers)
-        self.builder = consume builder
         numbers.append(number)
     }
 
-    func append(_ record: NumberedBatch.Entry, compression: Compression) {
-        var builder = self.builder.take() ?? RecordBatchBuilder(compression: compression)
+    func append(_ record: NumberedBatch.Entry) {
         record.append(to: &builder)
-        self.builder = consume builder
         numbers.append(record.number)
     }
 
-    /// Completes and returns the batch; the next record begins a new one.
-    func finish() -> NumberedBatch {
-        guard var builder = builder.take() else { preconditionFailure("no record was appended") }
-        defer { numbers = [] }
-        number(&builder)
-        return NumberedBatch(bytes: builder.finish(), numbers: numbers)
+    /// Completes and returns the batch, in the memory of `spare`; the next record begins a new one.
+    func finish(reusing spare: consuming ByteBuffer = ByteBuffer()) -> NumberedBatch {
+        precondition(!numbers.isEmpty, "no record was appended")
+        defer { numbers.removeAll(keepingCapacity: true) }
+        var full: RecordBatchBuilder = exchange(
+            &builder, with: RecordBatchBuilder(compression: compression))
+        number(&full)
+        var bytes: ByteBuffer = spare
+        bytes.removeAll()
+        full.finish(into: &bytes)
+        return NumberedBatch(bytes: bytes, numbers: numbers)
     }
 
     /// Switches to a new producer id or epoch, whose sequence numbers start at 0.
@@ -52,9 +59,7 @@ final class PendingBatch {
     }
 
     /// Rebuilds a finished batch with the current producer id and the next sequence numbers.
-    func renumbered(
-        _ batch: borrowing NumberedBatch, _ compression: Compression
-    ) -> NumberedBatch {
+    func renumbered(_ batch: borrowing NumberedBatch) -> NumberedBatch {
         var builder = batch.builder(of: 0..<batch.numbers.count, compression)
         number(&builder)
         return NumberedBatch(bytes: builder.finish(), numbers: batch.numbers)
@@ -86,6 +91,8 @@ struct NumberedBatch: ~Copyable {
 
     let bytes: ByteBuffer
     let numbers: [Int]
+
+    consuming func intoBytes() -> ByteBuffer { bytes }
 
     /// Whether its producer has sent another batch to the partition before.
     var hasPredecessor: Bool {

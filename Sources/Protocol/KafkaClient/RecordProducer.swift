@@ -1,3 +1,4 @@
+import Bytes
 import KafkaMessages
 package import KafkaProtocol
 package import Syscalls
@@ -16,6 +17,8 @@ package final class RecordProducer {
     private let batchBytes: Int
     private var producer: (id: ProducerID, epoch: ProducerEpoch)?
     private var batches: [PendingBatch] = []
+    /// The memory of the last batch; new memory would cost a page fault for each 4 KiB.
+    private var spare: ByteBuffer = ByteBuffer()
     private var nextWithoutKey = 0
     /// How often partitions are looked for that were added meanwhile; as in Kafka's producer.
     private let refreshMs: Int64
@@ -45,7 +48,7 @@ package final class RecordProducer {
 
     private func grow(to count: Int) {
         while batches.count < count {
-            batches.append(PendingBatch(partition: Int32(batches.count), producer))
+            batches.append(PendingBatch(partition: Int32(batches.count), producer, compression))
         }
     }
 
@@ -67,8 +70,7 @@ package final class RecordProducer {
         // A large record would not fit into the batch that smaller ones have begun.
         if batch.byteCount > 0, batch.byteCount + byteCount > batchBytes { try send(batch) }
         batch.append(
-            timestamp: timestamp.rawValue, key: key, value: value, headers: headers,
-            compression: compression, number: number)
+            timestamp: timestamp.rawValue, key: key, value: value, headers: headers, number: number)
         if batch.byteCount >= batchBytes { try send(batch) }
     }
 
@@ -109,7 +111,9 @@ package final class RecordProducer {
         if Int(batch.partition) == nextWithoutKey {
             nextWithoutKey = (nextWithoutKey + 1) % batches.count
         }
-        try send(batch.finish(), to: batch.partition)
+        let full: NumberedBatch = batch.finish(reusing: exchange(&spare, with: ByteBuffer()))
+        try send(full, to: batch.partition)
+        spare = full.intoBytes()
         guard Instant.now().milliseconds(since: lastRefresh) >= refreshMs else { return }
         lastRefresh = .now()
         let now: MetadataResponse.Topics = try client.topic(topic, fresh: true)
@@ -126,8 +130,7 @@ package final class RecordProducer {
         batches = []
         grow(to: count)
         for record in records {
-            batches[Int(partitioner.partition(of: record.key ?? [], count: count))].append(
-                record, compression: compression)
+            batches[Int(partitioner.partition(of: record.key ?? [], count: count))].append(record)
         }
         try flush()
     }
@@ -139,7 +142,7 @@ package final class RecordProducer {
     ///
     /// After a sequence error, the leader has lost the previous batch or forgotten the producer. It has not stored this
     /// batch either, so the batch is sent again as the first one of a new producer ID.
-    private func send(_ batch: consuming NumberedBatch, to partition: Int32) throws(ClientError) {
+    private func send(_ batch: borrowing NumberedBatch, to partition: Int32) throws(ClientError) {
         let count = batch.numbers.count
         let refusal: ClientError
         do throws(ClientError) {
@@ -165,7 +168,7 @@ package final class RecordProducer {
             }
             self.producer = producer
             for pending in batches { pending.restart(as: producer) }
-            try send(batches[Int(partition)].renumbered(batch, compression), to: partition)
+            try send(batches[Int(partition)].renumbered(batch), to: partition)
         case .refused(.messageTooLarge, _, _) where count > 1:
             try send(batch.part(0..<count / 2, compression), to: partition)
             try send(batch.part(count / 2..<count, compression), to: partition)

@@ -53,8 +53,9 @@ extension HttpRequest {
 ///
 /// Its owner replaces it from time to time, so it is read for each use.
 func token(inFile path: String) throws(CloudError) -> String {
-    do throws(Errno) {
-        return trimmed(String(decoding: try FileSystem.contents(of: path), as: UTF8.self))
+    do {
+        return trimmed(
+            String(decoding: try InputLimit.credentials.contents(of: path), as: UTF8.self))
     } catch {
         throw .refused("the token in \(path) cannot be read: \(error)")
     }

@@ -167,8 +167,8 @@ final class ProviderKeys: Sendable {
     }
 
     private static func contents(of path: String) throws(WebError) -> [UInt8] {
-        do throws(Errno) {
-            return try FileSystem.contents(of: path)
+        do {
+            return try InputLimit.credentials.contents(of: path)
         } catch {
             throw WebError("\(error)")
         }

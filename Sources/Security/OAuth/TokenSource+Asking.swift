@@ -10,8 +10,9 @@ extension TokenSource {
         switch origin {
         case .unsecured(let claims): return claims.token(now: .now())
         case .file(let path):
-            do throws(Errno) {
-                let text = String(decoding: try FileSystem.contents(of: path), as: UTF8.self)
+            do {
+                let text = String(
+                    decoding: try InputLimit.credentials.contents(of: path), as: UTF8.self)
                 return text.filter { !$0.isWhitespace }
             } catch {
                 throw WebError("cannot read \(path): \(error)", isFinal: true)

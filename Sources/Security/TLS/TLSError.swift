@@ -58,7 +58,7 @@ extension TLSConfiguration.Source {
         case .text(let text): return Array(PEMText.withLines(text).utf8)
         case .file(let path):
             do {
-                return try FileSystem.contents(of: path)
+                return try InputLimit.credentials.contents(of: path)
             } catch {
                 throw TLSError(setting, "cannot read \(path): \(error)")
             }

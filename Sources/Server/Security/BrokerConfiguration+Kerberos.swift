@@ -30,7 +30,7 @@ extension BrokerConfiguration {
         let path: String = named ?? "/etc/krb5.conf"
         // The variable can name several files.
         let isReadable: Bool = path.split(whereSeparator: { $0 == ":" }).contains {
-            (try? FileSystem.contents(of: String($0))) != nil
+            (try? InputLimit.credentials.contents(of: String($0))) != nil
         }
         let cause: String =
             isReadable

@@ -17,7 +17,9 @@ enum ReadablePasswords {
 
     private static func hasPassword(_ path: String) -> Bool {
         // The permissions are checked first: a pipe is private, and must not be opened a second time.
-        guard isPublic(path), let text = try? FileText.decode(FileSystem.contents(of: path)) else {
+        guard isPublic(path),
+            let text = try? FileText.decode(InputLimit.settings.contents(of: path))
+        else {
             return false
         }
         return PropertiesFile.parse(text).contains {

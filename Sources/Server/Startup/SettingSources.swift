@@ -46,7 +46,7 @@ package struct SettingSources {
 
     static func contents(of path: String) throws(Failure) -> String {
         do {
-            return try FileText.decode(FileSystem.contents(of: path))
+            return try FileText.decode(InputLimit.settings.contents(of: path))
         } catch {
             throw Failure("cannot read the configuration file \(path): \(error)")
         }

@@ -91,7 +91,7 @@ package enum ObjectStores {
     }
 
     private static func client(authorities: String?) throws(SettingError) -> HttpClient {
-        if let authorities, (try? FileSystem.contents(of: authorities)) == nil {
+        if let authorities, (try? InputLimit.credentials.contents(of: authorities)) == nil {
             let key = "strom.tier.ca.location"
             throw .conflict([key], "\(key): the file \(authorities) cannot be read")
         }

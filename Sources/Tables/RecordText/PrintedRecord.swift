@@ -1,6 +1,7 @@
 package import Encoding
 package import KafkaClient
 package import KafkaProtocol
+package import SchemaCore
 package import SchemaFormats
 
 /// A record as it is printed.
@@ -59,21 +60,80 @@ package struct PrintedRecord {
         decoded[part].map { Array($0.text.utf8) } ?? stored(part)
     }
 
-    /// The record as JSON; a key or value that is not UTF-8 is printed in base64, as `key64` or `value64`.
+    /// Appends the record as a line of JSON, with `further` members at its end.
     ///
-    /// ``ProducedRecord`` reads it again.
-    package var json: JSON {
-        var members: [(String, JSON)] = [
-            ("topic", .string(topic)), ("partition", JSON(partition)),
-            ("offset", JSON(place.offset.rawValue)), ("timestamp", JSON(place.timestamp)),
-        ]
-        for part in RecordPart.allCases {
-            members +=
-                decoded[part]?.members(for: part) ?? [JSON.member(part.rawValue, stored(part))]
+    /// A key or value that is not UTF-8 is printed in base64, as `key64` or `value64`. ``ProducedRecord`` reads it again.
+    package func write(to line: inout JSONWriter, adding further: [(String, JSON)] = []) {
+        line.write(text: topic, after: #"{"topic":"#)
+        line.write(literal: #","partition":"#)
+        line.write(integer: Int64(partition))
+        line.write(literal: #","offset":"#)
+        line.write(integer: place.offset.rawValue)
+        line.write(literal: #","timestamp":"#)
+        line.write(integer: place.timestamp)
+        write(.key, key, after: #","key"#, to: &line)
+        write(.value, value, after: #","value"#, to: &line)
+        line.write(literal: #","headers":["#)
+        for index in headers.indices {
+            line.write(text: headers[index].name, after: index == 0 ? #"{"name":"# : #",{"name":"#)
+            line.write(headers[index].value, after: #","value"#)
+            line.write("}")
         }
-        let listed = headers.map { JSON(header: $0.name, $0.value) }
-        members.append(("headers", .array(listed)))
-        if let deliveryCount { members.append(("deliveryCount", .int(Int64(deliveryCount)))) }
-        return .object(members)
+        line.write("]")
+        if let deliveryCount { line.write(members: [("deliveryCount", JSON(deliveryCount))]) }
+        line.write(members: further)
+        line.write(literal: "}\n")
+    }
+
+    /// The same line as bytes.
+    package func jsonLine(adding further: [(String, JSON)] = []) -> [UInt8] {
+        var line: JSONWriter = JSONWriter()
+        write(to: &line, adding: further)
+        return line.bytes.array
+    }
+
+    private func write(
+        _ part: RecordPart, _ bytes: [UInt8]?, after name: StaticString, to line: inout JSONWriter
+    ) {
+        guard !decoded.isEmpty, let shown = decoded[part] else {
+            return line.write(bytes, after: name)
+        }
+        line.write(members: shown.members(for: part))
+    }
+}
+
+extension JSONWriter {
+    @inline(always) fileprivate mutating func write(literal: StaticString) {
+        write(
+            verbatim: unsafe UnsafeRawBufferPointer(
+                start: literal.utf8Start, count: literal.utf8CodeUnitCount
+            ).bytes)
+    }
+
+    fileprivate mutating func write(text: String, after name: StaticString) {
+        write(literal: name)
+        var text: String = text
+        text.withUTF8 { _ = try? write(utf8: unsafe UnsafeRawBufferPointer($0).bytes) }
+    }
+
+    /// Appends a member whose `name` still lacks its closing quotation mark.
+    fileprivate mutating func write(_ bytes: [UInt8]?, after name: StaticString) {
+        write(literal: name)
+        guard let bytes else { return write(literal: #"":null"#) }
+        let start: Int = count
+        write(literal: #"":"#)
+        do { try write(utf8: unsafe bytes.span.bytes) } catch {
+            truncate(to: start)
+            write(literal: #"64":"#)
+            write(base64: unsafe bytes.span.bytes)
+        }
+    }
+
+    fileprivate mutating func write(members: [(String, JSON)]) {
+        for (name, value) in members {
+            write(text: name, after: ",")
+            write(":")
+            write(value: value)
+        }
     }
 }

@@ -228,7 +228,7 @@ extension JSON {
     }
 
     /// A member with bytes; those that are not UTF-8 are in base64, and the name then ends with 64.
-    static func member(_ name: String, _ bytes: [UInt8]?) -> (String, JSON) {
+    private static func member(_ name: String, _ bytes: [UInt8]?) -> (String, JSON) {
         guard let bytes else { return (name, .null) }
         guard let text = String(validating: bytes, as: UTF8.self) else {
             return (name + "64", .string(Base64.text(bytes)))

@@ -16,6 +16,8 @@ package struct CSV {
     private(set) var needsQuotes: Bool = false
 
     private static let quote: UInt8 = UInt8(ascii: "\"")
+    /// A spreadsheet can end each row with so many empty cells; each takes far more memory than its delimiter.
+    private static let maxCells: Int = 1 << 14
     static let unclosedAdvice: String =
         "Close each quotation mark. If the marks in a file of CSV are ordinary characters, use --no-quotes."
 
@@ -88,6 +90,7 @@ package struct CSV {
             // A CR may be half of a CRLF.
             guard index &+ 1 < bytes.byteCount || text.isAtEnd else { return false }
             guard index < bytes.byteCount, bytes[at: index] == delimiter else { break }
+            guard row.cells.count < Self.maxCells else { throw FileText.tooWide(at: row.line) }
             index &+= 1
         }
         guard index == bytes.byteCount || bytes.has("\n", at: index) || bytes.has("\r", at: index)

@@ -1,5 +1,6 @@
 import Encoding
 import Syscalls
+import TableWriting
 
 /// The front of a CSV file: its delimiter, its title and the names of its columns.
 ///
@@ -156,7 +157,8 @@ struct CSVHeader {
     private static func names(in cells: ArraySlice<String?>, at line: Int) throws(Failure)
         -> [String]
     {
-        try cells.enumerated().map { index, cell throws(Failure) in
+        guard cells.count <= DeclaredColumn.maxLeaves else { throw FileText.tooWide(at: line) }
+        return try cells.enumerated().map { index, cell throws(Failure) in
             guard let name = cell, !name.isEmpty else { return "column_\(index + 1)" }
             // A year can name a column.
             let isYear: Bool = Int(name).map((1900...2100).contains) ?? false

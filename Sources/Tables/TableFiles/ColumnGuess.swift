@@ -29,6 +29,9 @@ struct ColumnGuess {
     /// An object with more names than this, in all rows together, has data in its names, and stays JSON text.
     private static let maxMembers: Int = 200
 
+    /// Readers give deeper objects and arrays as JSON text, and a schema could not have much deeper ones.
+    private static let maxDepth: Int = 32
+
     /// Makes the guess for one cell of CSV by itself.
     static func of(cell: String?, _ order: FileOptions.DateOrder?) -> ColumnGuess {
         var guess: ColumnGuess = ColumnGuess()
@@ -108,7 +111,7 @@ struct ColumnGuess {
     var allDates: [DateGuess] { hasDates ? [dates] : parts.flatMap(\.guess.allDates) }
 
     /// Returns the column of a new table; `options` have the decimal mark and the order of dates of the file.
-    func column(named name: String, _ options: FileOptions) -> FileColumn {
+    func column(named name: String, _ options: FileOptions, depth: Int = 1) -> FileColumn {
         let text: FileColumn = FileColumn(name: name, kind: .string)
         guard strays.isEmpty else { return text }
         switch kinds {
@@ -116,12 +119,16 @@ struct ColumnGuess {
         case .number: return numbers.column(named: name, options)
         case [] where numbers.hasNaN: return FileColumn(name: name, kind: .double)
         case .date: return FileColumn(name: name, kind: dates.kind(options))
+        case _ where depth > Self.maxDepth: return text
         case .list:
             let element: ColumnGuess = parts.first?.guess ?? ColumnGuess()
             return FileColumn(
-                name: name, kind: .list, fields: [element.column(named: "element", options)])
+                name: name, kind: .list,
+                fields: [element.column(named: "element", options, depth: depth + 1)])
         case .object where !parts.isEmpty:
-            let fields: [FileColumn] = parts.map { $0.guess.column(named: $0.name, options) }
+            let fields: [FileColumn] = parts.map {
+                $0.guess.column(named: $0.name, options, depth: depth + 1)
+            }
             let named: [FileColumn]? = try? FileColumn.named(fields, in: options.format)
             return named.map { FileColumn(name: name, kind: .record, fields: $0) } ?? text
         default: return text

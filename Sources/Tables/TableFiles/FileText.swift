@@ -1,4 +1,5 @@
 import Syscalls
+import TableWriting
 
 /// The part of a file's text that is being read; it holds about one row at a time.
 struct FileText {
@@ -64,6 +65,10 @@ struct FileText {
     /// Whether a line begins like a comment.
     static func isComment(_ line: some Sequence<UInt8>) -> Bool {
         line.starts(with: "#".utf8) || line.starts(with: "//".utf8)
+    }
+
+    static func tooWide(at line: Int) -> Failure {
+        Failure("line \(line): a table can have \(DeclaredColumn.maxLeaves) columns")
     }
 
     static func notUTF8(at line: Int) -> Failure {

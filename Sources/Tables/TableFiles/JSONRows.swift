@@ -1,5 +1,6 @@
 import Encoding
 import Syscalls
+import TableWriting
 
 /// The objects of a JSON array, or those that follow each other in a file, as in JSON Lines.
 struct JSONRows {
@@ -9,9 +10,6 @@ struct JSONRows {
     private var text: FileText
     /// Whether an array is open, and whether its last item has had no comma yet.
     private var array: (isOpen: Bool, needsComma: Bool) = (false, false)
-
-    /// A table has no more columns.
-    static let maxNames: Int = 2000
 
     /// Nil if the text does not begin like JSON.
     init?(_ text: FileText) {
@@ -72,6 +70,10 @@ struct JSONRows {
             scanner.position = text.position
             let range: Range<Int> = scanner.value()
             guard let failure = scanner.failure else { return Array(bytes[range]) }
+            guard failure.flaw != .tooDeep else {
+                throw Failure(
+                    "line \(text.line): objects and arrays can be nested \(JSON.maxDepth) deep")
+            }
             // A value that is cut off fails within its last escape or word.
             guard !text.isAtEnd, failure.position + 16 >= bytes.count else {
                 return Array(bytes[text.position...])
@@ -103,8 +105,8 @@ struct JSONRows {
                 row.values[position] = value
                 continue
             }
-            guard names.count < Self.maxNames else {
-                throw Failure("line \(text.line): a table can have \(Self.maxNames) columns")
+            guard names.count < DeclaredColumn.maxLeaves else {
+                throw FileText.tooWide(at: text.line)
             }
             positions[name] = names.count
             names.append(name)

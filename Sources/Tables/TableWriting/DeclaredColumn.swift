@@ -27,15 +27,25 @@ package struct DeclaredColumn: Equatable {
     var names: [String] { [name] + aliases }
 
     /// A broker gives a wider schema no columns at all.
-    private static let maxLeaves: Int = 2000
+    package static let maxLeaves: Int = 2000
 
-    private var leafCount: Int { max(1, fields.reduce(0) { $0 + $1.leafCount }) }
+    /// Each object of plain JSON has a further column for the members that it does not declare.
+    private func leafCount(in generator: SchemaGenerator) -> Int {
+        let others: Int = generator == .plainJSON && kind == .struct ? 1 : 0
+        return max(1, fields.reduce(others) { $0 + $1.leafCount(in: generator) })
+    }
 
     /// Throws if a table cannot have all these columns.
-    static func checkCount(of columns: [DeclaredColumn]) throws(TableWriteError) {
-        guard columns.reduce(0, { $0 + $1.leafCount }) > maxLeaves else { return }
+    static func checkCount(of columns: [DeclaredColumn], in generator: SchemaGenerator)
+        throws(TableWriteError)
+    {
+        let root: DeclaredColumn = DeclaredColumn(name: "", kind: .struct, fields: columns)
+        guard root.leafCount(in: generator) > maxLeaves else { return }
         throw TableWriteError(
-            .invalidRequest, "a table can have \(maxLeaves) columns, with the fields inside them")
+            .invalidRequest,
+            "a table can have \(maxLeaves) columns, with the fields inside them"
+                + (generator == .plainJSON
+                    ? "; in plain JSON, the row and each object in it count as one more" : ""))
     }
 
     /// Its type in a message.

@@ -16,7 +16,7 @@ package struct NewTable {
         throws(TableWriteError)
     {
         self.generator = generator
-        try DeclaredColumn.checkCount(of: columns)
+        try DeclaredColumn.checkCount(of: columns, in: generator)
         func column(_ name: String) throws(TableWriteError) -> DeclaredColumn {
             guard let found = columns.first(where: { $0.name == name }) else {
                 throw TableWriteError(

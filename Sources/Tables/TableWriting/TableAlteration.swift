@@ -246,7 +246,7 @@ package struct TableAlteration {
     }
 
     private mutating func keep(_ changed: TableSchema) throws(TableWriteError) {
-        try DeclaredColumn.checkCount(of: changed.fields)
+        try DeclaredColumn.checkCount(of: changed.fields, in: changed.generator)
         schema = changed
         hasChanged = true
     }

@@ -174,7 +174,7 @@ package struct ConfigProviders {
 
     private func contents(of path: String) throws(Problem) -> String {
         do {
-            return try FileText.decode(FileSystem.contents(of: path))
+            return try FileText.decode(InputLimit.settings.contents(of: path))
         } catch {
             throw Problem("\(path) cannot be read: \(error)")
         }

@@ -123,6 +123,11 @@ final class ApiCall {
     /// Throws unless the caller may read a topic.
     func requireRead(of topic: String) throws { try require(.read, onTopic: topic) }
 
+    /// Whether the caller wants no details of what has succeeded (RFC 7240).
+    var prefersMinimalAnswer: Bool {
+        request.headers.contains { $0.name == "prefer" && $0.value == "return=minimal" }
+    }
+
     /// Throws unless the caller has a permission on a topic.
     func require(_ operation: AclOperation, onTopic topic: String) throws {
         guard !request.permissions.allows(operation, onTopic: topic) else { return }

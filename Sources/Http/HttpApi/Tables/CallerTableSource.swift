@@ -21,7 +21,7 @@ import Syscalls
 import TableReading
 
 /// Lets a `TableReader` read a topic through the Kafka client of a call, and through this broker's services.
-private final class CallerTableSource: TableSource {
+class CallerTableSource: TableSource {
     private let call: ApiCall
     private let topic: TopicImage
     private let keyed: KeyedTopics
@@ -221,19 +221,26 @@ extension TableReader {
             of: call.parameters[0], query, readsPartition: call.parameters.count > 1, for: call)
     }
 
-    /// Opens a topic; READ on the topic suffices, as it does for its lake table.
-    init(of name: String, _ query: RowQuery, readsPartition: Bool = false, for call: ApiCall) throws
-    {
+    /// Opens a topic, or what is `proposed` for it; READ on the topic suffices, as it does for its lake table.
+    init(
+        of name: String, _ query: RowQuery, readsPartition: Bool = false,
+        as proposed: ProposedTable? = nil, for call: ApiCall
+    ) throws {
         try call.requireRead(of: name)
         let image: MetadataImage = call.broker.image
-        guard let topic = image.topics[name] else { throw ClientError.noSuchTopic(name) }
-        let overrides: [String: String] = image.overrides(of: .topic(name))
+        guard let topic = proposed?.topic ?? image.topics[name] else {
+            throw ClientError.noSuchTopic(name)
+        }
+        let overrides: [String: String] = proposed?.overrides ?? image.overrides(of: .topic(name))
         let settings: LakeTableConfiguration = topic.definition.rows
         let lakeTable: LakeTable? = image.lakeTables[topic: topic.id].flatMap {
             $0.state == .dropped || $0.pointer.version == 0 ? nil : $0
         }
-        let source: CallerTableSource = try CallerTableSource(of: topic, for: call)
-        var configuration: TopicConfiguration = call.broker.configuration(of: topic)
+        let source: CallerTableSource =
+            try proposed.map { try ProposedTableSource(of: $0, for: call) }
+            ?? CallerTableSource(of: topic, for: call)
+        var configuration: TopicConfiguration =
+            proposed?.configuration(call) ?? call.broker.configuration(of: topic)
         // A write that comes before the table's mark must keep the columns that it lacks too.
         if image.hasUnmarkedTables, topic.mayBeUnmarkedTable, configuration.isKeyed {
             configuration.definition.isCreatedTable = try UnmarkedTables.hasGeneratedSchema(

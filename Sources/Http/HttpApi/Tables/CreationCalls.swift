@@ -19,7 +19,7 @@ enum CreationCalls {
                 .json(try drop($0))
             },
             Endpoint("GET", replacement) { .json(try TableReplacement($0).describe()) },
-            Endpoint("PUT", replacement) { .json(try TableReplacement($0).begin(), status: 201) },
+            Endpoint("PUT", replacement) { try TableReplacement($0).begin() },
             Endpoint("POST", replacement, pool: .writes) {
                 .json(try TableReplacement($0).proceed())
             },
@@ -69,13 +69,17 @@ enum CreationCalls {
         let body: BodyValue = try BodyValue(json).object(
             TableCreation.members + ["dryRun", "adopt"])
         let table: TableCreation = try TableCreation(json, call)
-        if try body["dryRun"].given?.flag() == true {
-            try table.validate(as: topic)
-            return .json(.object([("topic", .string(topic)), ("warning", .null)]))
-        }
         let adopts: Bool =
             try body["adopt"].given?.flag() == true && call.broker.image.topics[topic] != nil
+        if try body["dryRun"].given?.flag() == true {
+            try adopts ? table.configure(topic, onlyValidating: true) : table.validate(as: topic)
+            return answerOfDryRun(for: topic)
+        }
         return .json(try (adopts ? table.adopt(topic) : table.create(topic)).json, status: 201)
+    }
+
+    static func answerOfDryRun(for topic: String) -> HttpAnswer {
+        .json(.object([("topic", .string(topic)), ("warning", .null)]))
     }
 
     private static func drop(_ call: ApiCall) throws -> JSON {

@@ -110,10 +110,12 @@ enum RowCalls {
     }
 
     /// Refuses a record whose row does not meet the call's `filter`, which is that of the rows to be replaced.
-    static func checkFilter(of call: ApiCall, _ records: borrowing RecordList) throws {
+    static func checkFilter(
+        of call: ApiCall, _ records: borrowing RecordList, as proposed: ProposedTable? = nil
+    ) throws {
         guard let filter = call.query.text("filter"),
             let stray = try TableReader(
-                of: call.parameters[0], RowQuery(placesWhere: filter), for: call
+                of: call.parameters[0], RowQuery(placesWhere: filter), as: proposed, for: call
             ).firstStray(among: records)
         else { return }
         throw ApiError(
@@ -133,14 +135,36 @@ enum RowCalls {
     ///
     /// An updated record has the fields that the update did not set, so a topic with masks shows none.
     private static func preview(_ call: ApiCall) throws -> JSON {
-        let (changes, columns, _) = try read(call, members: ["rows", "columns"])
+        let (changes, columns, body) = try read(
+            call, members: ["rows", "columns"] + ProposedTable.members)
+        let proposed: ProposedTable? = try ProposedTable.named(in: body, call)
+        let table: any WritableTable =
+            try proposed.map {
+                try TableReader(of: call.parameters[0], RowQuery(), as: $0, for: call).forWriting()
+            } ?? ValueSubject.completedTable(for: call)
         let writer: TableWriter = try TableWriter(
-            of: ValueSubject.completedTable(for: call), setting: columns,
-            readCell: FileColumn.value(ofText:in:))
-        let list: RecordList = try writer.records(for: changes, in: call.request.body)
-        try checkFilter(of: call, list)
-        let records: [ProducedRecord] = list.items.map { list[$0] }
-        let isShown: Bool = call.broker.masks(of: call.parameters[0]).isEmpty
+            of: table, setting: columns, readCell: FileColumn.value(ofText:in:))
+        let isShown: Bool =
+            call.broker.masks(of: call.parameters[0]).isEmpty && proposed == nil
+            && !call.prefersMinimalAnswer
+        var records: [ProducedRecord] = []
+        func check(_ chosen: ArraySlice<RowChange>) throws {
+            let heldBytes: Int = call.heldBytes
+            do {
+                let list: RecordList = try writer.records(for: Array(chosen), in: call.request.body)
+                try checkFilter(of: call, list, as: proposed)
+                if isShown { records = list.items.map { list[$0] } }
+                try call.hold(heldBytes - call.heldBytes)
+            } catch let error as ApiError
+                where error.status == 413 && columns != nil && chosen.count > 1 && !isShown
+            {
+                // As in ``RowDelivery``, the stored rows are too large to be read at once.
+                try call.hold(heldBytes - call.heldBytes)
+                try check(chosen.prefix(chosen.count / 2))
+                try check(chosen.dropFirst(chosen.count / 2))
+            }
+        }
+        try check(changes[...])
         try call.hold(records.reduce(0) { $0 + 4 * $1.byteCount })
         return .object([
             ("records", isShown ? .array(records.map(json)) : .null),

@@ -8,6 +8,7 @@ import KeyedTables
 import LakeColumns
 import SchemaClient
 import SchemaFormats
+import Security
 import TableReading
 import TableWriting
 
@@ -17,6 +18,7 @@ struct TableChange {
     private let topic: String
     private let json: JSON
     private let body: BodyValue
+    private let isDryRun: Bool
     private var warning: String?
 
     /// So often a statement begins again, when others overtake it.
@@ -27,8 +29,9 @@ struct TableChange {
         topic = try call.subject()
         json = try call.body()
         body = try BodyValue(json).object([
-            "add", "modify", "widen", "drop", "restore", "index", "configs",
+            "add", "modify", "widen", "drop", "restore", "index", "configs", "dryRun",
         ])
+        isDryRun = try body["dryRun"].given?.flag() ?? false
     }
 
     /// Makes the change, and returns the answer.
@@ -55,9 +58,9 @@ struct TableChange {
             }
         }
         guard let schema = alteration.newSchema else {
-            try applySettings(onlyValidating: false)
+            try applySettings(onlyValidating: isDryRun)
             let known: TableVersions? =
-                changes.isEmpty
+                changes.isEmpty && !isDryRun
                 ? try ValueSubject.completedTable(for: call).versions : table.versions
             return known?.current.registered.version.map { JSON($0) } ?? .null
         }
@@ -70,6 +73,7 @@ struct TableChange {
             redefines: changes.contains { $0.key == TopicSettings.definitionName })
         try checkRecords(of: table, alteration, schema)
         let version: RegisteredSchema = try register(schema, of: table, alteration)
+        guard !isDryRun else { return JSON.null }
         guard
             try ValueSubject.declare(
                 version, after: table.configuration.definition.declaredVersion, of: topic,
@@ -144,7 +148,7 @@ struct TableChange {
     ) throws -> RegisteredSchema {
         let subject: ValueSubject = try ValueSubject(of: table, call)
         let command: String = DefinitionCalls.command(freeing: subject.name)
-        do { return try subject.register(schema) } catch {
+        do { return try isDryRun ? subject.check(schema) : subject.register(schema) } catch {
             guard case .refused(_, 409, _, let reason) = error else { throw error }
             guard error.isIncompatible else { throw ApiError(409, reason) }
             guard alteration.changedTypes.contains(where: \.rescales) else {
@@ -166,6 +170,10 @@ struct TableChange {
                 advice: "If there is no such consumer, run `\(command)`, and try again.")
         }
         warning = risk
+        guard !isDryRun else {
+            try call.require(.alterConfigs, onTopic: topic)
+            return schema.registered()
+        }
         do { return try subject.register(schema, isChecked: false) } catch {
             guard case .refused(_, 403, _, let message) = error else { throw error }
             throw ApiError(

@@ -93,10 +93,7 @@ struct TableCreation {
 
     /// Makes an empty topic without schemas the table; it keeps its settings, and so its retention.
     func adopt(_ topic: String) throws -> Created {
-        try call.require(.write, onTopic: topic)
-        let subjects: TableSubjects = try TableSubjects(of: topic, call)
-        guard subjects.names.isEmpty else { throw Self.refusal(of: subjects, topic) }
-        try configure(topic, with: marked(after: subjects))
+        try configure(topic, onlyValidating: false)
         let id: Uuid = try call.client.topic(topic).topicId
         let warning: String? = try register(as: topic, id: id) {
             try TableSubjects(of: topic, call).delete()
@@ -118,12 +115,16 @@ struct TableCreation {
 
     private func marked(after subjects: TableSubjects) throws -> [String: String] {
         guard level >= ImpliedValues.clusterLevel else { return settings }
-        var stored: [String: String] = settings
-        stored[TopicSettings.createdName] = try subjects.nextVersions()
+        return settings.merging(marks(firstVersions: try subjects.nextVersions())) { $1 }
+    }
+
+    /// The settings that mark a topic as a created table.
+    func marks(firstVersions: String) -> [String: String] {
+        var marks: [String: String] = [TopicSettings.createdName: firstVersions]
         if schemas.contains(where: { $0.part == .key }) {
-            stored[TopicSettings.keyFormName] = TopicSettings.openKeyForm
+            marks[TopicSettings.keyFormName] = TopicSettings.openKeyForm
         }
-        return stored
+        return marks
     }
 
     /// Throws unless the subjects are what a deleted table has left, and the caller can delete them.
@@ -148,7 +149,11 @@ struct TableCreation {
     }
 
     /// Gives an empty topic the settings that a table needs, and keeps those that it has.
-    private func configure(_ topic: String, with settings: [String: String]) throws {
+    func configure(_ topic: String, onlyValidating: Bool) throws {
+        try call.require(.write, onTopic: topic)
+        let subjects: TableSubjects = try TableSubjects(of: topic, call)
+        guard subjects.names.isEmpty else { throw Self.refusal(of: subjects, topic) }
+        let settings: [String: String] = try marked(after: subjects)
         let leaders: TopicLeaders = try TopicLeaders(of: topic, by: call.client)
         guard
             try leaders.ranges(of: Array(leaders.partitions), .readUncommitted).values.allSatisfy({
@@ -185,7 +190,7 @@ struct TableCreation {
                 || !changes.isEmpty
                     && call.request.permissions.allows(.alterConfigs, onTopic: topic)
         else { return }
-        try call.client.change(.topic(topic), changes)
+        try call.client.change(.topic(topic), changes, onlyValidating: onlyValidating)
     }
 
     /// Registers the schemas, and calls `undo` if that fails; returns a warning.

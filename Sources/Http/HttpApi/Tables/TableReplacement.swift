@@ -51,7 +51,7 @@ struct TableReplacement {
     }
 
     /// Returns what stays of the table, or of the one that an interrupted replacement has dropped.
-    private func outline() throws -> TableOutline {
+    func outline() throws -> TableOutline {
         try call.requireRead(of: topic)
         let last: TableOutline? = stages.last?.outline
         guard let present = call.broker.image.topics[topic] else {
@@ -79,9 +79,9 @@ struct TableReplacement {
     }
 
     /// Creates the stage, unless a later step would be refused.
-    func begin() throws -> JSON {
+    func begin() throws -> HttpAnswer {
         let json: JSON = try call.body()
-        _ = try BodyValue(json).object(TableCreation.members)
+        let body: BodyValue = try BodyValue(json).object(TableCreation.members + ["dryRun"])
         guard call.broker.image.clusterVersion >= ImpliedValues.clusterLevel else {
             throw ApiError(
                 409, "replacing a table needs feature level \(ImpliedValues.clusterLevel)",
@@ -109,9 +109,12 @@ struct TableReplacement {
                     "Ask for CREATE, READ, WRITE and DELETE on the topics with the prefix \(prefix)."
             )
         }
+        guard try body["dryRun"].given?.flag() != true else {
+            return CreationCalls.answerOfDryRun(for: topic)
+        }
         let stage: TableCreation.Created = try table.create(name)
         try call.awaitImage { $0.topics[stage.id] != nil }
-        return stage.json
+        return .json(stage.json, status: 201)
     }
 
     /// Takes the next step from the stage to the table, and answers with `next` until the last one is done.

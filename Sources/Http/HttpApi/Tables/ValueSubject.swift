@@ -58,6 +58,17 @@ struct ValueSubject {
         return try registry.add(schema.registered(as: newest + 1), to: name, isChecked: isChecked)
     }
 
+    /// Throws as ``register(_:isChecked:)`` would for a schema that is not compatible, and changes nothing.
+    func check(_ schema: TableSchema) throws(RegistryError) -> RegisteredSchema {
+        let reasons: [String] = try RegistryClient(OwnRegistry(call)).incompatibilities(
+            of: schema.registered(), with: name, version: nil, normalize: false)
+        guard !reasons.isEmpty else { return schema.registered() }
+        throw .refused(
+            address: "", status: 409, code: 409,
+            message: "the schema is not compatible with \(name): \(reasons.joined(separator: "; "))"
+        )
+    }
+
     /// Makes a version the declared one, and waits until this broker knows; it returns false if another has followed `old`.
     ///
     /// The broker reports it as its own finding, because declaring columns needs only WRITE.

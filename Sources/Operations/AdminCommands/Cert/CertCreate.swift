@@ -1,5 +1,6 @@
 internal import ArgumentParser
 import Commands
+import Configuration
 import Syscalls
 import TLS
 
@@ -97,7 +98,7 @@ struct CertCreate: ParsableCommand {
     }
 
     private func create() throws(TLSError) {
-        try attempt(dir) { () throws(Errno) in try FileSystem.makeDirectories(dir) }
+        try attempt(dir) { try FileSystem.makeDirectories(dir) }
         let authority = try authority()
         var request = IssuedCertificate.Request("CN=\(client ?? names[0])")
         request.hosts = client == nil ? names : []
@@ -126,7 +127,7 @@ struct CertCreate: ParsableCommand {
         request.days = Self.authorityDays
         let authority = try IssuedCertificate(request)
         try write(authority.key, to: key)
-        try attempt(certificate) { () throws(Errno) in
+        try attempt(certificate) {
             try FileSystem.replace(certificate, with: Array(authority.certificate.utf8))
         }
         return authority
@@ -134,17 +135,17 @@ struct CertCreate: ParsableCommand {
 
     private func read(_ path: String) throws(TLSError) -> String {
         var bytes: [UInt8] = []
-        try attempt(path) { () throws(Errno) in bytes = try FileSystem.contents(of: path) }
+        try attempt(path) { bytes = try InputLimit.credentials.contents(of: path) }
         return String(decoding: bytes, as: UTF8.self)
     }
 
     private func write(_ text: String, to path: String) throws(TLSError) {
-        try attempt(path) { () throws(Errno) in
+        try attempt(path) {
             try FileSystem.writeSecret(path, Array(text.utf8))
         }
     }
 
-    private func attempt(_ path: String, _ body: () throws(Errno) -> Void) throws(TLSError) {
+    private func attempt(_ path: String, _ body: () throws -> Void) throws(TLSError) {
         do {
             try body()
         } catch {

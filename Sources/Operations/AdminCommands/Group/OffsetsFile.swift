@@ -1,4 +1,5 @@
 import Commands
+import Configuration
 import Encoding
 import KafkaClient
 import Syscalls
@@ -18,19 +19,25 @@ enum OffsetsFile {
     ///
     /// Spreadsheets write semicolons or tabs, the names of the columns, and separators without values.
     static func csv(_ path: FilePath) throws(Failure) -> [FileOffset] {
-        let lines = try TextFile.lines(of: path).filter { line in
-            !line.text.hasPrefix("#") && !line.text.hasPrefix("sep=")
-        }
-        let separator = ",;\t".first { lines.first?.text.contains($0) ?? false } ?? ","
         var offsets: [FileOffset] = []
-        for (number, text) in lines {
-            var fields = CSV.fields(of: text, separator: separator)
+        var separator: Character?
+        let bytes: [UInt8] = try TextFile.bytes(of: path, within: .partitions)
+        try TextFile.forEachLine(in: bytes) { number, line throws(Failure) in
+            guard !line.has("#", at: 0) else { return }
+            // No line of offsets is nearly as long, and a message shows less.
+            let text: String = line.extracting(first: 1 << 16).string
+            guard !text.hasPrefix("sep=") else { return }
+            let isFirst: Bool = separator == nil
+            let own: Character = separator ?? ",;\t".first(where: text.contains) ?? ","
+            separator = own
+            var fields = CSV.fields(of: text, separator: own)
             while fields.last?.isEmpty == true { fields.removeLast() }
-            let isHeading = number == lines.first?.number && fields.last?.lowercased() == "offset"
-            guard !fields.isEmpty, !isHeading else { continue }
-            guard let offset = offset(fields) else {
+            let isHeading = isFirst && fields.last?.lowercased() == "offset"
+            guard !fields.isEmpty, !isHeading else { return }
+            guard line.byteCount < 1 << 16, let offset = offset(fields) else {
                 throw Failure(
-                    "\(path.text): line \(number) is not topic,partition,offset: \(text)")
+                    "\(path.text): line \(number) is not topic,partition,offset: \(text.prefix(300))"
+                )
             }
             offsets.append(offset)
         }

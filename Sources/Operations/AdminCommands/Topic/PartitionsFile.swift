@@ -1,4 +1,5 @@
 import Commands
+import Configuration
 import Encoding
 import KafkaClient
 import Syscalls
@@ -101,7 +102,7 @@ enum PartitionsFile {
     private static func items(_ list: String, of path: FilePath, reading members: [String])
         throws(Failure) -> [Item]
     {
-        let bytes = Array(try TextFile.text(of: path).utf8)
+        let bytes = try TextFile.bytes(of: path, within: .partitions)
         let json: JSON
         do {
             json = try JSON.read(bytes)

@@ -5,6 +5,7 @@ import KafkaClient
 import KafkaMessages
 import KafkaProtocol
 import RecordText
+import SchemaCore
 import Syscalls
 
 /// The loop of `strom consume`, which fetches from partitions and prints their records.
@@ -28,6 +29,23 @@ struct ConsumeRun {
         var heldFrom: Offset?
 
         var isAtEnd: Bool { end.map { next >= $0 } ?? false }
+    }
+
+    /// The output of one fetch; its memory serves the next one too.
+    private final class Lines {
+        var text: JSONWriter = JSONWriter()
+        var count: Int = 0
+
+        func removeAll() {
+            text.removeAll()
+            count = 0
+        }
+
+        func write(to output: inout ByteOutput) throws { try Self.add(text, to: &output) }
+
+        private static func add(_ text: borrowing JSONWriter, to output: inout ByteOutput) throws {
+            try output.add(text.bytes)
+        }
     }
 
     let client: KafkaClient
@@ -55,6 +73,8 @@ struct ConsumeRun {
     /// The waits for partitions that give no record before their end.
     private var stalls: [PartitionName: Wait] = [:]
     private var output = ByteOutput()
+    private let lines: Lines = Lines()
+    private let spare: SpareFrame = SpareFrame()
 
     /// How long a fetch waits for new records, in all partitions together.
     private static let timeoutMs: Int32 = 500
@@ -142,25 +162,25 @@ struct ConsumeRun {
 
     /// Prints what a fetch brings; if it fails, what came before is printed first.
     private mutating func fetch(_ index: Int, waitMs: Int32) throws {
-        var lines: [[UInt8]] = []
+        lines.removeAll()
         var failure: (any Error)?
         let before = positions[index].next
         do {
-            positions[index].next = try read(positions[index], waitMs: waitMs, into: &lines)
+            positions[index].next = try read(positions[index], waitMs: waitMs)
         } catch {
             failure = error
         }
         // A fetch asks for the topic that the client knows by this name, and may have learnt of a new one.
         do { try requireSame(positions[index].partition.topic) } catch {
             failure = error
-            lines = []
+            lines.removeAll()
         }
         // If records cannot be decoded, the run ends in good order: a group gets the offsets of what was printed.
         left = decoder?.failure == nil ? left - lines.count : 0
-        if !lines.isEmpty || (filter != nil && positions[index].next != before) {
+        if lines.count > 0 || (filter != nil && positions[index].next != before) {
             lastRecord = .now()
         }
-        for line in lines { try output.add(line) }
+        try lines.write(to: &output)
         guard let failure else { return try checkProgress(of: positions[index], from: before) }
         try output.flush()
         throw failure
@@ -187,15 +207,13 @@ struct ConsumeRun {
     /// Adds the lines of the records that a fetch brings.
     ///
     /// - Returns: where to continue.
-    private mutating func read(
-        _ position: Position, waitMs: Int32, into lines: inout [[UInt8]]
-    ) throws -> Offset {
+    private mutating func read(_ position: Position, waitMs: Int32) throws -> Offset {
         let fetched = try fetched(position, waitMs: waitMs)
         decoder?.beginFetch()
         var isBeyond = false
         var unprinted: Offset?
         var failure: Failure?
-        var room = decoder == nil ? Int.max : Self.maxDecodedBytes
+        let room: Int = decoder == nil ? Int.max : Self.maxDecodedBytes
         let next = try fetched.forEachRecord { place, record in
             guard place.offset < position.end ?? Offset(rawValue: .max) else {
                 isBeyond = true
@@ -207,14 +225,11 @@ struct ConsumeRun {
             }
             let partition = position.partition
             do {
-                let line = room > 0 ? try line(of: record, at: place, in: partition) : nil
-                guard room > 0, decoder?.failure == nil else {
+                let hasRoom: Bool = lines.text.count < room
+                if hasRoom { try addLine(of: record, at: place, in: partition) }
+                guard hasRoom, decoder?.failure == nil else {
                     unprinted = place.offset
                     return false
-                }
-                if let line {
-                    lines.append(line)
-                    room -= line.count
                 }
             } catch {
                 failure = Failure("partition \(partition.index) of \(partition.topic): \(error)")
@@ -223,17 +238,20 @@ struct ConsumeRun {
             // What lies after the end is not looked at: it may be damaged.
             return lines.count < left && place.offset.advanced(by: 1) != position.end
         }
+        spare.keep(fetched)
         if let failure { throw failure }
         return unprinted ?? (isBeyond ? position.end ?? next : next)
     }
 
-    /// The line of a record; nil if the filter leaves it out, or the decoder has failed.
-    private func line(
+    /// Adds the line of a record, unless the filter leaves it out, or the decoder has failed.
+    private func addLine(
         of record: borrowing Record, at place: RecordPosition, in partition: PartitionName
-    ) throws -> [UInt8]? {
-        guard try decoder?.passes(record, at: place, in: partition) ?? true else { return nil }
+    ) throws {
+        guard try decoder?.passes(record, at: place, in: partition) ?? true else { return }
         var printed = PrintedRecord(record, at: place, of: partition.topic, partition.index)
-        return try decoder?.decode(&printed) ?? true ? printer.bytes(of: printed) : nil
+        guard try decoder?.decode(&printed) ?? true else { return }
+        printer.write(printed, to: &lines.text)
+        lines.count += 1
     }
 
     /// Fetches from a position on, or from the first record if retention has passed the position.
@@ -245,7 +263,7 @@ struct ConsumeRun {
             return try client.fetch(
                 topic: partition.topic, partition: partition.index, from: offset,
                 maxWaitMs: waitMs, isolation: isolation,
-                knownPartitionCount: plannedCounts[partition.topic] ?? 0)
+                knownPartitionCount: plannedCounts[partition.topic] ?? 0, reusing: spare)
         } catch {
             guard case .refused(.offsetOutOfRange, _, _) = error else { throw error }
             let first = try OffsetSpecifier.beginning.offset(in: partition, isolation, by: client)

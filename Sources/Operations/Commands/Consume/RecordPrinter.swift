@@ -1,6 +1,7 @@
 internal import ArgumentParser
 import Encoding
 import RecordText
+import SchemaCore
 
 /// How records become bytes on standard output.
 enum RecordPrinter {
@@ -17,10 +18,17 @@ enum RecordPrinter {
         self = .tokens(format)
     }
 
+    /// Appends the bytes of a record to those of others.
+    func write(_ record: PrintedRecord, to lines: inout JSONWriter) {
+        if case .json = self { return record.write(to: &lines) }
+        let own: [UInt8] = bytes(of: record)
+        lines.write(verbatim: unsafe own.span.bytes)
+    }
+
     /// The bytes of a record; a terminal is spared control characters.
     func bytes(of record: PrintedRecord) -> [UInt8] {
         switch self {
-        case .json: return Array((record.json.text + "\n").utf8)
+        case .json: return record.jsonLine()
         case .fields: return Array(((record.fields ?? "") + "\n").utf8)
         case .tokens(let format): return format.bytes(of: record, forTerminal: Output.isTerminal)
         case .kafka(let format):

@@ -242,10 +242,10 @@ struct Get: ParsableCommand {
     }
 
     private func json(_ record: PrintedRecord, _ found: FoundKey, _ reader: KeyReader) -> [UInt8] {
-        var members = record.json.members ?? []
+        var members: [(String, JSON)] = []
         if let others = found.others { members.append(("alsoIn", others)) }
         members.append(("readUpTo", .array(reader.offsets.map { JSON($0) })))
-        return Array((JSON.object(members).text + "\n").utf8)
+        return record.jsonLine(adding: members)
     }
 }
 

@@ -14,6 +14,10 @@ import UserInput
 /// Turns lines into records.
 struct LineSender {
     private let command: Produce
+    /// Reading an option copies its whole group, so those that each line needs are kept here.
+    private let readsRecords: Bool
+    private let readsPrinted: Bool
+    private let partition: Int32?
     private let syntax: LineSyntax
     private let keyFormat: KeyFormat?
     private let encoder: RecordEncoder?
@@ -67,6 +71,9 @@ struct LineSender {
             producer.partitioner = hash
         }
         self.command = command
+        readsRecords = command.records
+        readsPrinted = command.options.json && !command.whole
+        partition = command.partition
         self.syntax = syntax
         self.keyFormat = keyFormat
         self.encoder = encoder
@@ -82,15 +89,11 @@ struct LineSender {
     /// Sends the record that a line stands for.
     mutating func send(_ line: RawSpan, number: Int) throws {
         do {
-            if command.records || command.options.json && !command.whole,
-                let json = try KcatLine.record(in: line)
-            {
+            if readsRecords || readsPrinted, let json = try KcatLine.record(in: line) {
                 return try send(edited: json, number: number)
             }
-            if command.records { return try send(edited: line.array, number: number) }
-            if command.options.json, !command.whole,
-                let record = try record(printed: line.array, number: number)
-            {
+            if readsRecords { return try send(edited: line.array, number: number) }
+            if readsPrinted, let record = try record(printed: line.array, number: number) {
                 try checkSums(before: record)
                 return try send(record, number: number)
             }
@@ -122,7 +125,8 @@ struct LineSender {
 
     private mutating func send(divided line: RawSpan, number: Int) throws {
         let parts = try syntax.parts(of: line)
-        let own = parts.headers.map { (name: $0.name, value: $0.value) }
+        let own =
+            parts.headers.isEmpty ? [] : parts.headers.map { (name: $0.name, value: $0.value) }
         if encoder != nil || keyFormat != nil || placer != nil {
             guard !line.isEmpty || parts.value == nil || encoder?.value.choice == nil else {
                 guard !hasWarned else { return }
@@ -130,10 +134,9 @@ struct LineSender {
                     "line \(number): empty lines are skipped; --empty-is-null makes tombstones of them"
                 )
             }
-            let bytes = line.array
             var record = ProducedRecord(
-                key: key ?? parts.key.map { Array(bytes[$0]) },
-                value: parts.value.map { Array(bytes[$0]) }, headers: own)
+                key: key ?? parts.key.map { line.extracting($0).array },
+                value: parts.value.map { line.extracting($0).array }, headers: own)
             if let keyFormat, let text = record.key {
                 record.key = try keyFormat.bytes(of: String(decoding: text, as: UTF8.self))
             }
@@ -147,7 +150,8 @@ struct LineSender {
             : parts.key == nil ? nil : line.extracting(parts.key ?? 0..<0)
         try producer.send(
             key: key, value: parts.value == nil ? nil : line.extracting(parts.value ?? 0..<0),
-            headers: own + headers, partition: command.partition, timestamp: .now(), number: number)
+            headers: own.isEmpty ? headers : own + headers, partition: partition, timestamp: .now(),
+            number: number)
     }
 
     /// Sends a line with a record, a page of the API, or a part of the console's export, which is an array with a record in each line.
@@ -197,7 +201,7 @@ struct LineSender {
 
     private mutating func send(_ record: ProducedRecord, number: Int) throws {
         var record: ProducedRecord = record
-        record.partition = try command.partition ?? partition(of: record)
+        record.partition = try partition ?? keptPartition(of: record)
         record.headers += headers
         guard placer != nil else { return try produce(record, number: number) }
         waiting.append((record, number))
@@ -244,7 +248,7 @@ struct LineSender {
     ///
     /// A dump does not say how many partitions its topic had. The record keeps its partition unless this cluster has that
     /// topic with another number of them.
-    private mutating func partition(of record: ProducedRecord) throws(Failure) -> Int32? {
+    private mutating func keptPartition(of record: ProducedRecord) throws(Failure) -> Int32? {
         // A merged table takes a key in one partition only, and the record may be from a table with another hash.
         guard mergedTable == nil else { return nil }
         guard let topic = record.topic, let partition = record.partition else {
@@ -274,16 +278,27 @@ extension Failure {
 }
 
 extension KafkaClient {
-    /// The length of a line beyond which no broker would accept its record.
-    func maxLineBytes(of topic: String, codec: CodecName, isJSON: Bool) -> Int {
-        // One request holds no more.
-        let maxBytes = 1 << 30
+    /// The length of a line beyond which a broker would hardly accept its record.
+    ///
+    /// With `hasSchema`, a line can be many times as long as its record.
+    func maxLineBytes(of topic: String, codec: CodecName, isJSON: Bool, hasSchema: Bool) -> Int {
         let name = "max.message.bytes"
-        guard codec == .none, let config = try? configs(of: .topic(topic), keys: [name]).first,
+        guard let config = try? configs(of: .topic(topic), keys: [name]).first,
             let limit = config.value.flatMap({ Int($0) })
-        else { return maxBytes }
-        // A JSON escape takes up to six bytes for one byte of the record.
-        return min(isJSON ? 6 * limit + 65_536 : limit, maxBytes)
+        else { return Decompression.maxExpandedBytes }
+        var rules: BatchRules = BatchRules()
+        rules.maxBatchBytes = limit
+        let byteCount: Int =
+            if hasSchema || isJSON && codec != .none {
+                32 * limit
+            } else if isJSON {
+                // A JSON escape takes up to six bytes for one byte of the record.
+                6 * limit + 65_536
+            } else {
+                codec == .none ? limit : max(limit, rules.maxExpandedBytes)
+            }
+        // One request holds no more.
+        return min(byteCount, 1 << 30)
     }
 }
 
@@ -306,7 +321,7 @@ extension RecordProducer {
         case let error as ClientError: return failed("", Failure(error))
         case let long as LineTooLong:
             return Failure(
-                "line \(long.number) is longer than \(long.limit) bytes, the largest batch that topic \(topic) accepts",
+                "line \(long.number) is longer than \(long.limit) bytes, the limit that follows from the largest batch that topic \(topic) accepts",
                 advice:
                     "\(stored) `strom config set --topic \(topic) max.message.bytes=BYTES` allows more."
             )

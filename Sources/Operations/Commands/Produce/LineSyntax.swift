@@ -1,3 +1,4 @@
+import Encoding
 import KafkaClient
 import KafkaProtocol
 import UserInput
@@ -102,16 +103,13 @@ struct LineSyntax: Equatable {
 extension RawSpan {
     /// The index of the first occurrence of `wanted` from `start` on; nil if there is none or `wanted` is empty.
     func firstPlace(of wanted: [UInt8], from start: Int) -> Int? {
-        guard let first = wanted.first, byteCount - start >= wanted.count else { return nil }
-        return unsafe withUnsafeBytes { bytes in
-            for place in start...bytes.count - wanted.count
-            where unsafe bytes[place] == first
-                && bytes[place..<place + wanted.count].elementsEqual(wanted)
-            {
-                return place
-            }
-            return nil
+        guard let first = wanted.first else { return nil }
+        var place: Int = index(of: Unicode.Scalar(first), from: start)
+        while place + wanted.count <= byteCount {
+            if extracting(place..<place + wanted.count).equals(wanted) { return place }
+            place = index(of: Unicode.Scalar(first), from: place + 1)
         }
+        return nil
     }
 }
 

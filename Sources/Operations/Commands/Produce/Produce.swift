@@ -161,10 +161,8 @@ struct Produce: ParsableCommand {
             acknowledged: try properties.value(of: "acks") ?? acks,
             batchBytes: try properties.value(of: "batch.size") ?? batchBytes)
         producer.followsRescaling = partition == nil
-        // A line can be much longer than the record that a schema makes of it.
-        let minLimit = encoder == nil ? 0 : RecordEncoder.maxLineBytes
         let lineLimit = {
-            max(minLimit, client.maxLineBytes(of: topic, codec: codec, isJSON: isJSON))
+            client.maxLineBytes(of: topic, codec: codec, isJSON: isJSON, hasSchema: encoder != nil)
         }
         var sender = try LineSender(
             self, try syntax(), formats, try format(among: formats), encoder, client, producer)

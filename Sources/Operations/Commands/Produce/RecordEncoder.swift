@@ -1,6 +1,5 @@
 import Encoding
 import RecordText
-import SchemaCore
 import SchemaFormats
 import Syscalls
 
@@ -8,9 +7,6 @@ import Syscalls
 struct RecordEncoder {
     let key: PartEncoder
     let value: PartEncoder
-
-    /// The size limit of an input line, which leaves room for a key and a value of the maximum decoded size.
-    static let maxLineBytes = 2 * SchemaLimits.decodedSize
 
     /// Fetches the schemas that the options name.
     ///

@@ -98,7 +98,7 @@ struct ProfileStore {
         guard let directory, FileSystem.exists("\(directory)/current"),
             let marker = FilePath(argument: "\(directory)/current")
         else { return nil }
-        let name = trimmed(try TextFile.text(of: marker))
+        let name = trimmed(try TextFile.text(of: marker, within: .settings))
         return name.isEmpty ? nil : name
     }
 

@@ -1,4 +1,5 @@
 internal import ArgumentParser
+import Configuration
 import Encoding
 import SchemaCore
 import SchemaFormats
@@ -13,8 +14,8 @@ struct SchemaFile {
     let text: String
 
     init(_ path: FilePath) throws(Failure) {
-        name = path.isStandardInput ? "standard input" : path.text
-        let scalars = try TextFile.text(of: path, maxBytes: SchemaLimits.size).unicodeScalars
+        name = path.name
+        let scalars = try TextFile.text(of: path, within: .schema).unicodeScalars
         guard !scalars.contains("\0") else {
             throw Failure(
                 "\(name) has zero bytes, so it is not the text of a schema",

@@ -14,8 +14,8 @@ struct RowImport: ~Copyable {
     /// The filter that all rows must meet, and whose old rows the commit deletes.
     var replacedFilter: String?
     private(set) var deletedCount: Int64?
-    /// Whether the broker only checks the rows.
-    var isPreview: Bool = false
+    /// If it is set, the broker only checks the rows; it is the member that says how the table would change first.
+    var preview: (name: String, statement: JSON)?
     private let rowCount: Int
     private let columns: [String]?
     private let start: Instant = .now()
@@ -129,12 +129,13 @@ struct RowImport: ~Copyable {
         if let transaction {
             page.write(verbatim: #","transaction":\#(JSON.string(transaction.text).text)"#)
         }
+        if let preview { page.write(verbatim: #","\#(preview.name)":\#(preview.statement.text)"#) }
         page.write("}")
         let answer: JSON
         do {
             answer = try target.api.json(
                 in: target.api.bytes(
-                    "POST", target.api.path(isPreview ? "/rows/preview" : "/rows"),
+                    "POST", target.api.path(preview != nil ? "/rows/preview" : "/rows"),
                     query: idQuery + (replacedFilter.map { [("filter", $0)] } ?? []),
                     body: page.bytes.array,
                     headers: [("Prefer", "return=minimal")]))
@@ -143,7 +144,7 @@ struct RowImport: ~Copyable {
         {
             throw Failure(withLine(refusal.failure.sentence), advice: refusal.failure.advice)
         }
-        guard isPreview || answer["written"]?.integer ?? 0 >= lines.count else {
+        guard preview != nil || answer["written"]?.integer ?? 0 >= lines.count else {
             let outcomes: [JSON] = answer["records"]?.items ?? []
             let index: Int = outcomes.firstIndex { $0["written"]?.boolean != true } ?? 0
             throw Failure(

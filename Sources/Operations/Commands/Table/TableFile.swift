@@ -19,7 +19,7 @@ import Syscalls
 
     init(_ path: FilePath, encoding: String) throws(Failure) {
         self.encoding = Self.aliases[encoding.lowercased().filter { $0 != "-" }] ?? encoding
-        name = path.isStandardInput ? "standard input" : path.text
+        name = path.name
         var file: FileDescriptor = try path.open()
         do throws(Errno) {
             if try file.status().size == 0 { file = try Self.copy(of: file) }

@@ -163,12 +163,8 @@ struct TableLoad: ParsableCommand {
                 deletedCount =
                     try write(load, to: api, table, replaces: kept != nil, &progress)
                     ?? deletedCount
-            } else if let replaceWhere, !load.isNew, load.neededColumns.isEmpty {
-                var rows: RowImport = try RowImport(
-                    of: load.rowCount, setting: nil, to: api, inTransaction: false)
-                (rows.replacedFilter, rows.isPreview) = (replaceWhere, true)
-                try load.forEachRow { try rows.add($0, line: $1) }
-                try rows.flush()
+            } else {
+                try check(load, by: api, replaces: kept != nil)
             }
             progress.clear()
             let retention: JSON? = (load.isNew && !dryRun.isOn ? try? api.describe() : table)?[
@@ -242,14 +238,41 @@ struct TableLoad: ParsableCommand {
         return rows.deletedCount
     }
 
-    /// Creates or widens the table for the file's rows, and returns the broker's answer.
+    /// Has the broker check what ``write(_:to:_:replaces:_:)`` would do.
+    private func check(_ load: FileLoad, by api: TableApi, replaces: Bool) throws {
+        var rows: RowImport = try RowImport(
+            of: load.rowCount, setting: load.partialColumns, to: api, inTransaction: false)
+        rows.replacedFilter = replaceWhere
+        rows.preview =
+            load.isNew
+            ? (replaces ? "replace" : "create", .object(definition(of: load, replaces: replaces)))
+            : ("widen", .array(load.neededColumns.map(\.declaration)))
+        do {
+            _ = try prepare(for: load, by: api, replaces: replaces)
+            try load.forEachRow { try rows.add($0, line: $1) }
+            try rows.flush()
+        } catch {
+            let failure: Failure? = (error as? TableApi.Refusal)?.failure ?? error as? Failure
+            guard failure?.sentence.hasSuffix("is not known here") == true else { throw error }
+            Notice.print("warning: the broker is too old to check the rows without writing them")
+        }
+    }
+
+    /// Creates or widens the table for the file's rows, and returns the broker's answer; a dry run only asks.
     private func prepare(for load: FileLoad, by api: TableApi, replaces: Bool) throws -> JSON? {
+        let mode: [(String, JSON)] = dryRun.isOn ? [("dryRun", .bool(true))] : []
         guard load.isNew else {
             guard !load.neededColumns.isEmpty else { return nil }
             return try api.json(
                 "PATCH", api.path("/table"),
-                body: .object([("widen", .array(load.neededColumns.map(\.declaration)))]))
+                body: .object([("widen", .array(load.neededColumns.map(\.declaration)))] + mode))
         }
+        return try api.json(
+            "PUT", api.path(replaces ? "/replacement" : "/table"),
+            body: .object(definition(of: load, replaces: replaces) + mode))
+    }
+
+    private func definition(of load: FileLoad, replaces: Bool) -> [(String, JSON)] {
         let members: [(String, JSON?)] = [
             ("columns", .array(load.columns.map(\.declaration))),
             ("key", .array(load.key.map(JSON.string))),
@@ -258,9 +281,7 @@ struct TableLoad: ParsableCommand {
             ("partitions", partitions.map { JSON($0) }),
             ("configs", config.isEmpty ? nil : .object(config.map { ($0.key, .string($0.value)) })),
         ]
-        return try api.json(
-            "PUT", api.path(replaces ? "/replacement" : "/table"),
-            body: .object(members.compactMap { name, value in value.map { (name, $0) } }))
+        return members.compactMap { name, value in value.map { (name, $0) } }
     }
 
     /// Has the broker make the table anew, with the rows of a temporary topic.

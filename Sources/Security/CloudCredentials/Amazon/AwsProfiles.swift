@@ -18,7 +18,9 @@ package struct AwsProfiles: Sendable {
     package func read() -> [String: AwsProfile] {
         var profiles: [String: AwsProfile] = [:]
         for (path, prefix) in [(configFile, "profile "), (credentialsFile, "")] {
-            guard let path, let text = try? FileText.decode(FileSystem.contents(of: path)) else {
+            guard let path,
+                let text = try? FileText.decode(InputLimit.credentials.contents(of: path))
+            else {
                 continue
             }
             for (section, values) in Self.sections(text) {

@@ -1,4 +1,5 @@
 import COpenSSL
+import Configuration
 import Encoding
 package import HttpClient
 import Syscalls
@@ -55,8 +56,8 @@ package struct GoogleAccount: Sendable {
 
     private func read() throws(CloudError) -> JSON {
         let bytes: [UInt8]
-        do throws(Errno) {
-            bytes = try FileSystem.contents(of: path)
+        do {
+            bytes = try InputLimit.credentials.contents(of: path)
         } catch {
             throw .refused("\(path) cannot be read: \(error)")
         }

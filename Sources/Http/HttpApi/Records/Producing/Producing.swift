@@ -77,11 +77,8 @@ enum Producing {
             throw refusal(error, of: 0)
         }
         let written: Int = entries.count { $0.outcome.offset != nil }
-        let isMinimal: Bool = call.request.headers.contains {
-            $0.name == "prefer" && $0.value == "return=minimal"
-        }
         var text: [UInt8] = Array(#"{"written":\#(written)"#.utf8)
-        if written < entries.count || !isMinimal {
+        if written < entries.count || !call.prefersMinimalAnswer {
             text += #","records":["#.utf8
             for (index, entry) in entries.enumerated() {
                 if index > 0 { text.append(UInt8(ascii: ",")) }

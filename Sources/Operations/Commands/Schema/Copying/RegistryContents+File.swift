@@ -1,3 +1,4 @@
+import Configuration
 import Encoding
 import SchemaClient
 import Syscalls
@@ -5,8 +6,8 @@ import Syscalls
 extension RegistryContents {
     /// Reads an export, or a saved answer of `GET /schemas`.
     init(file path: FilePath) throws(Failure) {
-        let name = path.isStandardInput ? "standard input" : path.text
-        let bytes = Array(try TextFile.text(of: path).utf8)
+        let name = path.name
+        let bytes = try TextFile.bytes(of: path, within: .registry, isJSON: true)
         let advice = "`strom schema export` writes a file that can be imported."
         let json: JSON
         do throws(JSON.SyntaxError) {

@@ -24,6 +24,9 @@ package struct FilePath: ExpressibleByArgument, Equatable {
     /// For messages.
     package var text: String { String(decoding: bytes.printable, as: UTF8.self) }
 
+    /// The same, but `-` is spelled out.
+    var name: String { isStandardInput ? "standard input" : text }
+
     /// The absolute path for a suggested command; a pipe cannot be read again, so a variable stands for it.
     package func shellWord(orVariable name: String) -> String {
         let isPipe = ["/dev/fd/", "/dev/stdin", "/proc/self/"].contains {

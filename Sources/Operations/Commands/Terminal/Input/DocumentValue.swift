@@ -28,8 +28,8 @@ package final class DocumentValue {
 
     /// Reads a file; unless its name tells the format, it is JSON if it begins with a brace.
     package static func read(_ path: FilePath) throws(Failure) -> DocumentValue {
-        let bytes: [UInt8] = Array(try TextFile.text(of: path).utf8)
-        let name: String = path.isStandardInput ? "standard input" : path.text
+        let bytes: [UInt8] = try TextFile.bytes(of: path, within: .cluster)
+        let name: String = path.name
         let isJSON: Bool =
             name.hasSuffix(".json")
             || bytes.first { $0 > 0x20 } == UInt8(ascii: "{") && !name.hasSuffix(".yaml")

@@ -1,4 +1,6 @@
 import Bytes
+import Configuration
+import Encoding
 import KafkaProtocol
 import Syscalls
 
@@ -32,7 +34,7 @@ struct LineReader: ~Copyable {
     /// Reads the file, or standard input for nil.
     init(
         _ path: FilePath? = nil, isOneLine: Bool = false,
-        limit: @escaping () throws -> Int = { .max }
+        limit: @escaping () throws -> Int = { InputLimit.settings.maxBytes }
     ) throws(Failure) {
         file = try path?.open() ?? FileDescriptor(owning: StandardStream.input.rawValue)
         self.limit = limit
@@ -56,7 +58,7 @@ struct LineReader: ~Copyable {
         guard !buffer.isEmpty || isOneLine && number == 0 else { return false }
         number += 1
         let hasEnd = searched < buffer.count
-        let hasReturn = hasEnd && searched > 0 && byte(at: searched - 1) == UInt8(ascii: "\r")
+        let hasReturn = hasEnd && buffer.bytes.has("\r", at: searched - 1)
         lineCount = searched - (hasReturn ? 1 : 0)
         takenCount = searched + (hasEnd ? 1 : 0)
         return true
@@ -80,22 +82,8 @@ struct LineReader: ~Copyable {
 
     /// Whether the whole next line is in the buffer.
     private mutating func isWhole() -> Bool {
-        searched = isOneLine ? buffer.count : endOfLine()
+        searched = isOneLine ? buffer.count : buffer.bytes.index(of: "\n", from: searched)
         return searched < buffer.count || isAtEnd
-    }
-
-    /// Where the line ends; the end of the buffer if it does not.
-    private func endOfLine() -> Int {
-        let bytes = buffer.bytes
-        for index in searched..<bytes.byteCount
-        where unsafe bytes.unsafeLoad(fromByteOffset: index, as: UInt8.self) == 0x0a {
-            return index
-        }
-        return bytes.byteCount
-    }
-
-    private func byte(at index: Int) -> UInt8 {
-        unsafe buffer.bytes.unsafeLoad(fromByteOffset: index, as: UInt8.self)
     }
 
     private func isReadable() throws(Failure) -> Bool {

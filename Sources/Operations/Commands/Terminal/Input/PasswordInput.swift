@@ -26,7 +26,11 @@ package struct PasswordInput: ParsableArguments {
 
     private static func firstLine(of file: FilePath?) throws -> String {
         var reader = try LineReader(file)
-        guard try reader.advance() else { return "" }
+        do { guard try reader.advance() else { return "" } } catch let long as LineTooLong {
+            throw Failure(
+                "\(file?.name ?? "standard input"): the password has more than \(long.limit >> 20) MiB"
+            )
+        }
         guard let line = String(validating: reader.line.array, as: UTF8.self) else {
             throw Failure(
                 (file.map { "\($0.text): line 1: " } ?? "") + "the password is not valid UTF-8")

@@ -10,7 +10,8 @@ package struct PropertyLines {
         self.path = path
         let file: FileDescriptor = try path.open()
         do {
-            entries = PropertiesFile.parse(try FileText.decode(FileSystem.contents(of: file)))
+            entries = PropertiesFile.parse(
+                try FileText.decode(InputLimit.settings.contents(of: file)))
         } catch {
             throw Failure("cannot read \(path.text): \(error)")
         }

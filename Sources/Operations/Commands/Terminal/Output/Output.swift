@@ -1,4 +1,5 @@
 package import Encoding
+import KafkaProtocol
 import Syscalls
 import Telemetry
 package import UserInput
@@ -19,12 +20,19 @@ package struct ByteOutput {
         if bytes.count >= Self.pieceSize { try flush() }
     }
 
+    /// The same, but many bytes are written without a copy.
+    mutating func add(_ more: RawSpan) throws {
+        guard more.byteCount >= Self.pieceSize else { return try add(more.array) }
+        try flush()
+        guard try Self.write(more) else { Process.end(0) }
+    }
+
     /// Writes what was added.
     ///
     /// If the reader has gone away (`| head`) nothing is left to do, and the program ends.
     package mutating func flush() throws {
         guard !bytes.isEmpty else { return }
-        guard try Self.write(bytes[...]) else { Process.end(0) }
+        guard try Self.write(unsafe bytes.span.bytes) else { Process.end(0) }
         bytes.removeAll(keepingCapacity: true)
     }
 
@@ -34,25 +42,25 @@ package struct ByteOutput {
     static func write(_ bytes: [UInt8], shouldContinue: (_ isBlocked: Bool) throws -> Bool) throws
         -> Bool
     {
-        var rest = bytes[...]
+        var rest: RawSpan = unsafe bytes.span.bytes
         while !rest.isEmpty {
             let output = FileDescriptor(owning: StandardStream.output.rawValue)
             let isBlocked = (try? output.waitUntilWritable(milliseconds: 200)) == false
             _ = output.release()
             guard try shouldContinue(isBlocked) else { return false }
             if isBlocked { continue }
-            guard try write(rest.prefix(pipeRoom)) else { return false }
-            rest = rest.dropFirst(pipeRoom)
+            guard try write(rest.extracting(first: pipeRoom)) else { return false }
+            rest = rest.extracting(droppingFirst: pipeRoom)
         }
         return true
     }
 
-    private static func write(_ bytes: ArraySlice<UInt8>) throws -> Bool {
+    private static func write(_ bytes: RawSpan) throws -> Bool {
         guard Output.isOpen else {
             throw Failure("cannot write to standard output: it is closed")
         }
         do {
-            try unsafe StandardStream.output.write(bytes.span.bytes)
+            try StandardStream.output.write(bytes)
         } catch Errno.brokenPipe {
             return false
         } catch {
