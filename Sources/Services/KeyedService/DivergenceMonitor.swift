@@ -26,6 +26,9 @@ package final class DivergenceMonitor: Sendable {
 
     private struct State {
         var topics: [Uuid: WatchedTopic] = [:]
+        /// The topics that may need an audit or an alert, as long as the image keeps this end.
+        var due: Set<Uuid> = []
+        var imageEnd: Offset?
         var readers: [Uuid: Reader] = [:]
         var dial: Dial?
         var isStopping: Bool = false
@@ -54,7 +57,10 @@ package final class DivergenceMonitor: Sendable {
     private func update<Result: Sendable>(_ topic: Uuid, _ change: (inout WatchedTopic) -> Result)
         -> Result
     {
-        state.withLock { change(&$0.topics[topic, default: WatchedTopic()]) }
+        state.withLock { state in
+            state.due.insert(topic)
+            return change(&state.topics[topic, default: WatchedTopic()])
+        }
     }
 
     func add(_ topic: Uuid) { update(topic) { _ in } }
@@ -146,32 +152,42 @@ package final class DivergenceMonitor: Sendable {
     // MARK: The key audit
 
     /// Begins each key audit that is due, and states the alerts.
+    ///
+    /// A topic whose keys are in order is left alone until there is news of its keys, or a new image.
     func proceed(on broker: BrokerCore) {
         var alerts: [NodeAlert] = []
-        for (id, known) in state.withLock({ $0.topics }) {
+        let imageEnd: Offset = broker.image.end
+        let (topics, due) = state.withLock { state -> ([Uuid: WatchedTopic], Set<Uuid>) in
+            if exchange(&state.imageEnd, with: imageEnd) != imageEnd {
+                state.due = Set(state.topics.keys)
+            }
+            return (state.topics, exchange(&state.due, with: []))
+        }
+        for id in due {
+            guard let known = topics[id] else { continue }
             guard let topic = broker.image.topics[id] else {
                 state.withLock { state in
+                    state.due.insert(id)
                     state.topics[id]?.wasMissing = true
                     if known.wasMissing { (state.topics[id], state.readers[id]) = (nil, nil) }
                 }
                 continue
             }
-            if broker.image.lacksKeyForm(topic), topic.partition(0)?.leader == broker.nodeID,
-                broker.configuration(of: topic).isKeyed,
-                known.keyAudit?.forms.isUniform(ignoringPartitions: true) != false
-            {
-                begin(topic, on: broker, forReader: false)
-            }
-            if !known.forms.isUniform() || known.keyAudit?.diverged.isEmpty == false
-                || !topic.definition.state.divergedKeys.isEmpty,
-                let alert = proceed(topic, known, on: broker)
-            {
+            let lacksForm: Bool =
+                broker.image.lacksKeyForm(topic) && topic.partition(0)?.leader == broker.nodeID
+                && broker.configuration(of: topic).isKeyed
+                && known.keyAudit?.forms.isUniform(ignoringPartitions: true) != false
+            if lacksForm { begin(topic, on: broker, forReader: false) }
+            let mayDiverge: Bool =
+                !known.forms.isUniform() || known.keyAudit?.diverged.isEmpty == false
+                || !topic.definition.state.divergedKeys.isEmpty
+            let needsHash: Bool = mayHaveMisplacedKeys(topic, known, on: broker)
+            if mayDiverge, let alert = proceed(topic, known, on: broker) {
                 alerts.append(alert)
-            } else if topic.definition.isCreatedTable,
-                let alert = checkHash(of: topic, known, on: broker)
-            {
+            } else if needsHash, let alert = checkHash(of: topic, known, on: broker) {
                 alerts.append(alert)
             }
+            if lacksForm || mayDiverge || needsHash { state.withLock { _ = $0.due.insert(id) } }
         }
         broker.alerts.set(alerts, owner: self, log: log)
     }
@@ -201,16 +217,25 @@ package final class DivergenceMonitor: Sendable {
             advice: topic.adviceOnDivergence)
     }
 
+    /// Whether it is a created table whose hash is missing, or may not fit its keys.
+    private func mayHaveMisplacedKeys(
+        _ topic: TopicImage, _ known: WatchedTopic, on broker: BrokerCore
+    ) -> Bool {
+        guard topic.definition.isCreatedTable else { return false }
+        let declared: KeyPartitioner? = KeyPartitioner(
+            rawValue: topic.definition.partitioning.rawValue)
+        let mayBeMisplaced: Bool =
+            declared.map { !known.forms.fittingPartitioners.contains($0) && !topic.isRescaled }
+            ?? (broker.image.lacksHash(topic) && topic.partition(0)?.leader == broker.nodeID)
+        return mayBeMisplaced && broker.configuration(of: topic).isKeyed
+    }
+
     /// Gives a created table without a hash the one that fits its keys, and returns an alert if some keys are misplaced.
     private func checkHash(of topic: TopicImage, _ known: WatchedTopic, on broker: BrokerCore)
         -> NodeAlert?
     {
         let declared: KeyPartitioner? = KeyPartitioner(
             rawValue: topic.definition.partitioning.rawValue)
-        let mayBeMisplaced: Bool =
-            declared.map { !known.forms.fittingPartitioners.contains($0) && !topic.isRescaled }
-            ?? (broker.image.lacksHash(topic) && topic.partition(0)?.leader == broker.nodeID)
-        guard mayBeMisplaced, broker.configuration(of: topic).isKeyed else { return nil }
         if declared == nil, known.keyAudit != nil, let hash = known.forms.fittingPartitioners.first
         {
             broker.report(.hash(hash), of: topic.name)
