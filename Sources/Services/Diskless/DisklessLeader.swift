@@ -34,6 +34,9 @@ final class DisklessLeader: @unchecked Sendable {
     /// Whether a controller may believe that this broker fails.
     private var hasReportedFailure: Bool = false
 
+    /// Set after a round that has found nothing to do: until `end`, only a new image, a write or a fault needs another.
+    private var rest: (end: Instant, imageEnd: Offset, confirmedEnd: Int64)?
+
     /// When caches have broken lately, at most once for each ``retryMs``.
     private var breakdowns: [Instant] = []
 
@@ -56,6 +59,12 @@ final class DisklessLeader: @unchecked Sendable {
         let image: MetadataImage = broker.image
         if let writer { ends.note(writer.confirmedEnd, of: writer.id) }
         ends.review(image, context)
+        if let rest, context.runner.now < rest.end, rest.imageEnd == image.end, let writer,
+            writer.isIdle, rest.confirmedEnd == writer.confirmedEnd, broker.replicas.faulty.isEmpty
+        {
+            return
+        }
+        rest = nil
         // The image may still show this broker's former process, whose WAL this one must not write.
         guard let own = image.brokers[broker.nodeID], own.incarnation == broker.incarnation else {
             return
@@ -82,9 +91,20 @@ final class DisklessLeader: @unchecked Sendable {
         guard
             report.summary.contains(where: { $0 > 0 }) || hasReportedFailure
                 || wal == nil && own.isUsable
-        else { return lastReport = nil }
+        else {
+            lastReport = nil
+            return beginRest(in: image, at: now)
+        }
         report.walId = wal?.id ?? .zero
         send(report, from: broker)
+    }
+
+    private func beginRest(in image: MetadataImage, at now: Instant) {
+        guard let writer, writer.isIdle, isStoreKnown, probe == nil, breakdowns.isEmpty,
+            writer.partitions.values.allSatisfy(\.isSettled)
+        else { return }
+        let restMs: Int64 = WalLimits.restMs(ofPartitions: writer.partitions.count)
+        rest = (now.advanced(byMilliseconds: restMs), image.end, writer.confirmedEnd)
     }
 
     // MARK: The store

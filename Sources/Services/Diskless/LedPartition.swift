@@ -72,6 +72,9 @@ final class LedPartition: @unchecked Sendable {
 
     var awaitsReplay: Bool { stage == .waiting || stage == .replaying }
 
+    /// Whether it leads, and waits neither for a successor nor for room.
+    var isSettled: Bool { stage == .leading && handoverDue == nil && fullSince == nil }
+
     /// The run of the active segment, if that has records.
     var openRun: Run? { runs.last.flatMap { $0.isClosed ? nil : $0 } }
 

@@ -23,4 +23,7 @@ package struct WalLimits: Sendable {
     static let maxUnconfirmed: Int = 8
 
     package init() {}
+
+    /// Returns how long so many partitions need no look while nothing happens; the cost of idle ones then stays the same up to 5,000.
+    static func restMs(ofPartitions count: Int) -> Int64 { min(2 * Int64(count), 10_000) }
 }

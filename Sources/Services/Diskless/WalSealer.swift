@@ -29,6 +29,8 @@ final class WalSealer: @unchecked Sendable {
     private var handovers: [PartitionKey: (wal: Uuid, epoch: LeaderEpoch, since: Instant)] = [:]
     private let lostObjects: LostObjectWatch
     private var nextReview: Instant
+    /// What the last look at all partitions has seen, and when the next one is due if that stays the same.
+    private var lastScan: (imageEnd: Offset, failing: Set<Uuid>, due: Instant)?
 
     /// A handover, a seal or a replay that takes longer is overdue.
     static let maxQuietMs: Int64 = 5000
@@ -70,12 +72,26 @@ final class WalSealer: @unchecked Sendable {
             image.hasWalHome
                 ? "the write-ahead log of broker \(writers) cannot be sealed in the object store"
                 : "the controller cannot write to the object store")
+        scanPartitions(in: image, at: now, on: broker)
+        if image.usesWals, !stuckWals.isEmpty { start(.probe) { try await $0.closeStuckWals() } }
+    }
+
+    /// Looks for handovers, lost objects and leaders to move; many partitions get fewer looks while nothing changes.
+    private func scanPartitions(in image: MetadataImage, at now: Instant, on broker: BrokerCore) {
+        let failing: Set<Uuid> = broker.controller.failingWriters
+        if let lastScan, now < lastScan.due, lastScan.imageEnd == image.end,
+            lastScan.failing == failing
+        {
+            return
+        }
+        let count: Int = image.disklessTopics.reduce(0) { $0 + $1.allPartitions.count }
+        lastScan = (
+            image.end, failing, now.advanced(byMilliseconds: WalLimits.restMs(ofPartitions: count))
+        )
         noteHandovers(in: image, at: now)
         lostObjects.review(image)
-        guard image.usesWals else { return }
-        // The next review repeats what the metadata log refuses, here and below.
-        try? broker.controller.spreadDisklessLeaders(now: broker.wallTime)
-        if !stuckWals.isEmpty { start(.probe) { try await $0.closeStuckWals() } }
+        // A later review repeats what the metadata log refuses, here and below.
+        if image.usesWals { try? broker.controller.spreadDisklessLeaders(now: broker.wallTime) }
     }
 
     /// Runs a job unless it is running; it counts as running for a moment longer, while its result is being committed.

@@ -56,6 +56,9 @@ final class WalWriter: @unchecked Sendable {
     /// The wait of the oldest unconfirmed object.
     var outage: Outage? { unconfirmed.first?.outage }
 
+    /// Whether it is open, and has nothing to pack or to confirm.
+    var isIdle: Bool { !isClosed && queue.isEmpty && unconfirmed.isEmpty }
+
     /// The first object with an entry that the tier lacks.
     ///
     /// A failover replays from here, so one quiet partition with an open segment holds it back for all. That is why
