@@ -14,7 +14,7 @@ struct ProducedRecordTests {
                 offset: Offset(rawValue: 7), timestamp: 9, hasAppendTime: false, leaderEpoch: .none),
             key: [0xff, 0x00, 0x80, 0x01], value: Array("käse \"😀\"\n\u{1}".utf8),
             headers: [("a", [0xfe]), ("b", nil), ("a", [])])
-        let record = try #require(ProducedRecord(Array(printed.json.text.utf8)))
+        let record = try #require(ProducedRecord(printed.jsonLine()))
         #expect(record.topic == "t")
         #expect(record.partition == 3)
         #expect(record.timestamp == 9)

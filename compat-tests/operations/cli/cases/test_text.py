@@ -20,6 +20,16 @@ def test_records_make_a_round_trip_as_json(broker):
     assert strom("consume", "documents", broker=broker) == '{"key":"a","value":"b"}\n', "other JSON is a value"
 
 
+def test_json_escapes_what_a_terminal_would_obey_and_nothing_else(broker):
+    values = {"": '"value":""', 'a"\\/\t\r\b\x7f.': r'"value":"a\"\\/\t\r\u0008\u007f."', "\ufeffä😀\x85\u202e": '"value":"\ufeffä😀\\u0085\\u202e"'}
+    strom("produce", "exact", "-H", "é=\n", input="\n".join(values).encode() + b'\n"quoted" \xff', broker=broker)
+    printed = strom("consume", "exact", "--json", broker=broker).split("\n")
+    for offset, value in enumerate([*values.values(), '"value64":"InF1b3RlZCIg/w=="']):
+        time = json.loads(printed[offset])["timestamp"]
+        assert printed[offset] == (f'{{"topic":"exact","partition":0,"offset":{offset},"timestamp":{time},"key":null,{value},'
+                                   '"headers":[{"name":"é","value":"\\n"}]}')
+
+
 def test_a_command_reads_the_properties_files_that_a_broker_reads(broker, tmp_path):
     for encoding in "latin-1", "utf-16", "utf-16-be":
         (tmp_path / "client").write_text(f"# Grüße\nbootstrap.servers={broker.bootstrap}\n", encoding)

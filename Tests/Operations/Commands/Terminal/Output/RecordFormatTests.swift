@@ -32,7 +32,7 @@ struct RecordFormatTests {
 
     @Test func `JSON has what is no text in base64`() {
         #expect(
-            record.json.text
+            String(decoding: record.jsonLine().dropLast(), as: UTF8.self)
                 == #"{"topic":"t","partition":3,"offset":7,"timestamp":9,"key":"k","value64":"/wA=","#
                 + #""headers":[{"name":"a","value":"b"},{"name":"c","value":null}]}"#)
     }
