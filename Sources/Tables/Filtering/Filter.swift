@@ -158,7 +158,7 @@ package final class Filter {
     }
 
     /// Compares a value, which is the number `own` if it is any, with one literal.
-    @inline(always) private func compares(
+    private func compares(
         _ text: RawSpan, _ own: DecimalNumber?, _ encoding: FieldEncoding,
         in orders: ClosedRange<Int>, with position: Int
     ) -> Bool {
@@ -166,7 +166,7 @@ package final class Filter {
         let literal: Literal = flat.literals[position]
         let order: Int? =
             switch (literal.number, encoding) {
-            case (nil, _): Self.order(of: text, encoding, to: literal)
+            case (nil, _): Filter.order(of: text, encoding, to: literal)
             case (_, .stored(isNumber: false)): nil
             case (_, .infinity(let sign)): sign
             case (_, .number(let value)):
