@@ -94,7 +94,7 @@ def test_a_file_that_is_no_schema_is_named_and_not_sent(user):
         ("a.avsc", ORDER.encode("utf-16-le"), "byte-order mark"),
         ("a.avsc", b'{"doc":\n"K\xe4se"}', "line 2 is not valid UTF-8"),
         ("a.avsc", " \n", "a.avsc is empty"),
-        ("a.avsc", " " * (5 << 20), "a.avsc has more than 4194304 bytes"),
+        ("a.avsc", " " * (5 << 20), "a.avsc: it has more than 4 MiB"),
     ):
         user.is_told(words, "schema", "add", "a", user.saves(name, content))
     assert user.registry.requests == []
