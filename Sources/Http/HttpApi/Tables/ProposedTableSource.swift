@@ -18,7 +18,7 @@ import Telemetry
 final class ProposedTableSource: CallerTableSource {
     private let proposed: ProposedTable
     private let subjectTopic: String
-    private let ownColumns: ColumnsCache = ColumnsCache()
+    private let ownColumns: ColumnsCache
     private let ownPlans: PlanPool
 
     init(of proposed: ProposedTable, for call: ApiCall) throws {
@@ -26,6 +26,7 @@ final class ProposedTableSource: CallerTableSource {
         let name: String = proposed.topic.name
         self.proposed = proposed
         subjectTopic = call.broker.image.mergedTable(of: name) ?? name
+        ownColumns = ColumnsCache(ledger.openAccount("columns"))
         ownPlans = PlanPool(ledger.openAccount("plans"), ledger)
         try super.init(of: proposed.topic, for: call)
     }
@@ -72,8 +73,8 @@ final class ProposedTableSource: CallerTableSource {
 private final class NoLeaders: TableLeaders {
     let id: Uuid
     let partitions: Range<Int32> = 0..<0
-    let leaders: [Int32] = []
-    let versions: [LogVersion] = []
+    let leaders: PartitionValues<Int32> = PartitionValues(count: 0) { _ in -1 }
+    let versions: PartitionValues<LogVersion> = PartitionValues(count: 0) { _ in .unknown }
 
     init(id: Uuid) { self.id = id }
 
