@@ -58,6 +58,8 @@ final class SourceFollower {
     ///
     /// A rescaling asks more often, because its switch waits for the reports.
     private static let waitMs: (merging: Int32, copying: Int32) = (SourceReader.waitMs.usual, 50)
+    /// The longest sleep beside the sources; one that needs a connection ends sooner, to find out whether that still works.
+    private static let maxSleepMs: Int64 = 600_000
     /// A read from another broker fails if its answer is this late.
     private static let timeoutMs: Int64 = 4500
     /// No more is read while so much is not committed.
@@ -114,7 +116,9 @@ final class SourceFollower {
         guard derivation.attempt == nil, enteredBytes == 0, !merger.hasUnsavedSkips,
             turns.allSatisfy(\.isSettled)
         else { return 0 }
-        return turns.reduce(Int64(SourceReader.waitMs.idle)) { limitMs, turn in
+        let maxMs: Int64 =
+            link.broker == runner.broker.nodeID ? Self.maxSleepMs : Int64(SourceReader.waitMs.idle)
+        return turns.reduce(maxMs) { limitMs, turn in
             turn.log.expiry?.restMs(
                 atMost: limitMs, in: turn.log, of: derivation.topic, by: context)
                 ?? limitMs

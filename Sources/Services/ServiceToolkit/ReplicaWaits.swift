@@ -9,25 +9,28 @@ package import Syscalls
 package final class ReplicaWaits: Sendable {
     fileprivate struct Waiter {
         let objects: [ObjectIdentifier]
-        let end: Instant
         let resume: @Sendable (()) -> Void
     }
 
     fileprivate struct Table {
         var waiters: [Int: Waiter] = [:]
+        /// The end of each wait, which is kept apart so that a search copies no waiter.
+        var ends: [Int: Instant] = [:]
         /// The numbers of the waiters that each object wakes.
         var numbers: [ObjectIdentifier: [Int]] = [:]
         var lastNumber: Int = 0
 
-        mutating func add(_ waiter: Waiter) -> Int {
+        mutating func add(_ waiter: Waiter, until end: Instant) -> Int {
             lastNumber += 1
             waiters[lastNumber] = waiter
+            ends[lastNumber] = end
             for object in waiter.objects { numbers[object, default: []].append(lastNumber) }
             return lastNumber
         }
 
         mutating func remove(_ number: Int) -> Waiter? {
             guard let waiter = waiters.removeValue(forKey: number) else { return nil }
+            ends[number] = nil
             for object in waiter.objects {
                 numbers[object]?.removeAll { $0 == number }
                 if numbers[object]?.isEmpty == true { numbers[object] = nil }
@@ -64,8 +67,8 @@ package final class ReplicaWaits: Sendable {
             let objects: [ObjectIdentifier] =
                 replicas.map { ObjectIdentifier($0) } + (object.map { [$0] } ?? [])
             try await runner.result { (resume: @escaping @Sendable (()) -> Void) in
-                let waiter: Waiter = Waiter(objects: objects, end: end, resume: resume)
-                let number: Int = table.withLock { $0.add(waiter) }
+                let waiter: Waiter = Waiter(objects: objects, resume: resume)
+                let number: Int = table.withLock { $0.add(waiter, until: end) }
                 for replica in replicas { replica.watch(tell: listener) }
                 if condition() {
                     table.resume { _ in [number] }
@@ -96,7 +99,7 @@ package final class ReplicaWaits: Sendable {
     /// Ends the long waits whose time is up; the service calls it in each round of periodic tasks.
     package func endOverdue() {
         let now: Instant = runner.now
-        table.resume { $0.waiters.compactMap { $1.end <= now ? $0 : nil } }
+        table.resume { $0.ends.compactMap { $1 <= now ? $0 : nil } }
     }
 }
 

@@ -1,6 +1,6 @@
 """An idle merged table makes no rounds, and whatever concerns it wakes it.
 
-A sleep that nothing ends lasts a minute, and each wait here is shorter.
+A sleep that nothing ends lasts at least a minute, and each wait here is shorter.
 """
 
 import re
@@ -18,8 +18,8 @@ from lib.records import create, stored, write
 from lib.rows import Topic
 
 from tables.engines.shells import brokers
-from tables.keyed.test_merging import OPTIONAL, UNCHECKED, status
-from tables.keyed.test_unmergeable import optional
+from .test_merging import OPTIONAL, UNCHECKED, status
+from .test_unmergeable import optional
 
 
 def wake_ups(nodes: list[Node]) -> int:

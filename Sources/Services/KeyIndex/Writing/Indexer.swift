@@ -37,7 +37,7 @@ final class Indexer {
     private static let maxGrowthMs: Int64 = 100
 
     /// What each requested pass may spend on reviews, and what a topic costs; each of its partitions costs 1 more.
-    private static let reviewCost: (pass: Int, topic: Int) = (64, 8)
+    private static let reviewCost: (pass: Int, topic: Int) = (32, 8)
 
     init(_ context: IndexContext) { self.context = context }
 
