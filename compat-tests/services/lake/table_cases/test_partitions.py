@@ -18,15 +18,19 @@ from pyiceberg.types import LongType
 from .keyed import folder_of
 
 
-def scatter(columns: int, records: int, memory: int, buckets: int = 0, hours: int = 1) -> None:
+def scatter(columns: int, records: int, memory: int, buckets: int = 0, hours: int = 1, in_runs: bool = False) -> None:
     """Each partition value gets one file, and readers find the rows, also by a column that has no bounds in the manifests."""
     names = [f"c{number}" for number in range(columns)]
     schema = {"type": "record", "name": "Wide", "fields": [{"name": name, "type": "long"} for name in names]}
+    value_of = BucketTransform(buckets).transform(LongType()) if buckets else lambda row: 400_000 + row % hours
+    order = random.Random(1).sample(range(records), records)
+    if in_runs:
+        order = sorted(order[::2], key=value_of) + sorted(order[1::2], key=value_of)
     with Broker([*http(), f"strom.memory.bytes={memory << 20}"], seconds=60) as broker:
         create(broker, "t", "retention.ms=-1", partitions=2)
         known = SchemaRegistryClient({"url": f"http://{broker.admin}"}).register_schema("t-value", Schema(json.dumps(schema), "AVRO"))
         producer, parsed = Producer({"bootstrap.servers": broker.bootstrap}), fastavro.parse_schema(schema)
-        for row in random.Random(1).sample(range(records), records):
+        for row in order:
             value = io.BytesIO()
             fastavro.schemaless_writer(value, parsed, {name: row + shift for shift, name in enumerate(names)})
             producer.produce("t", b"\0" + known.to_bytes(4, "big") + value.getvalue(), timestamp=(400_000 + row % hours) * 3_600_000)
@@ -37,7 +41,6 @@ def scatter(columns: int, records: int, memory: int, buckets: int = 0, hours: in
         until(lambda: strom(broker, "lake", "flush", "t", "--timeout", "5m"), "a flush", 600)
 
         table = catalog(broker).load_table("strom.t")
-        value_of = BucketTransform(buckets).transform(LongType()) if buckets else lambda row: 400_000 + row % hours
         files = [task.file for task in table.scan().plan_files()]
         assert sorted(file.partition[0] for file in files for _ in range(file.record_count)) == sorted(map(value_of, range(records)))
         assert len(files) == len({file.partition[0] for file in files}), len(files)
@@ -55,6 +58,10 @@ def scatter(columns: int, records: int, memory: int, buckets: int = 0, hours: in
 
 def test_scattered_rows_of_a_wide_table_get_a_file_for_each_bucket() -> None:
     scatter(columns=300, records=500, memory=16, buckets=40)
+
+
+def test_runs_of_rows_get_a_file_for_each_bucket() -> None:
+    scatter(columns=300, records=500, memory=16, buckets=40, in_runs=True)
 
 
 @pytest.mark.long
