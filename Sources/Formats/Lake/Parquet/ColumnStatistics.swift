@@ -78,6 +78,7 @@ package struct ColumnStatistics: Hashable, Sendable {
         guard var scalars = String(validating: text, as: UTF8.self)?.unicodeScalars else {
             return nil
         }
+        if let last = text.last, last < 0x7f { return raise(bytes: text) }
         while let last = scalars.popLast() {
             guard let next = Unicode.Scalar(last.value + 1), UTF8.width(next) == UTF8.width(last)
             else { continue }
