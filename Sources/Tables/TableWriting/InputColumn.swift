@@ -145,7 +145,10 @@ struct InputColumn {
         case (.json, .string(let text)), (.extra, .string(let text)):
             return (try? JSON.read(Array(text.utf8), numbers: .exact)) ?? value
         case (.variant, _) where !parts.isEmpty && !value.isNull:
-            return .object(try fields(of: Variant.fields(for: value)))
+            let stored: [(String, JSON)] = try Variant.fields(for: value)
+            // Only a value with two members can be the struct itself, whose parts must be checked.
+            if value.members?.count == 2 { return .object(try fields(of: stored)) }
+            return .object(zip(parts, stored).map { ($0.fieldName, $1.1) })
         case (.record, .object(let members)): return .object(try fields(of: members))
         case (.union, .object(let members)):
             let branches: [(String, JSON)] = try fields(of: members).filter { !$1.isNull }

@@ -32,7 +32,9 @@ package struct Variant {
 
     /// Returns the fields of the struct that stores a JSON value, in Base64; a value that has just these fields is that struct.
     package static func fields(for json: JSON) throws(DataError) -> [(String, JSON)] {
-        if let members = json.members, members.map(\.0).sorted() == fieldNames { return members }
+        if let members = json.members, members.count == 2, members.map(\.0).sorted() == fieldNames {
+            return members
+        }
         var encoder: VariantEncoder = VariantEncoder(keepsDecimals: true)
         let text: [UInt8] = json.bytes
         try unsafe encoder.encode(text.span.bytes)
