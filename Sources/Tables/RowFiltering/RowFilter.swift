@@ -34,7 +34,8 @@ package final class RowFilter {
     private let parts: RecordView.Parts
     /// The position of each ``RecordColumn`` in ``fields``.
     private let places: [Int?]
-    private let roots: Set<FieldRoot>
+    /// The parts of a record that the paths begin with.
+    private let asksFor: (key: Bool, value: Bool, headers: Bool, timestamp: Bool)
     private let readsMembers: (key: Bool, value: Bool)
     private let keptBytes: KeptBytes
     private let unwraps: Bool
@@ -58,7 +59,11 @@ package final class RowFilter {
             column == .schemaName && table.mapping == 1
                 ? nil : fields.firstIndex { $0.id == column.id }
         }
-        roots = Set(filter.paths.map(\.root))
+        let roots: [FieldRoot] = filter.paths.map(\.root)
+        asksFor = (
+            roots.contains(FieldRoot.key), roots.contains(FieldRoot.value),
+            roots.contains(FieldRoot.headers), roots.contains(FieldRoot.timestamp)
+        )
         readsMembers = (options.readsMembers(of: .key), options.readsMembers(of: .value))
         keptBytes = KeptBytes(options, filter, value, unwraps: table.unwraps)
         unwraps = table.unwraps
@@ -107,7 +112,7 @@ package final class RowFilter {
         let pairs: [Header] = own(.headers).parts.map {
             ($0.parts.first?.bytes ?? [], $0.parts.last?.bytes)
         }
-        if roots.contains(.headers) { load(pairs) }
+        if asksFor.headers { load(pairs) }
         let keyStart = value.columns.count + RecordColumn.key.rawValue + 1
         key.row = .group(Array(row[keyStart...].prefix(key.columns.count)))
         value.row = .group(Array(row.prefix(value.columns.count)))
@@ -143,7 +148,7 @@ package final class RowFilter {
         )
         let passes: Bool = try passes(facts, keyBytes, valueBytes)
         keepsMatch = false
-        if !passes, roots.contains(.value), let bytes = own(.value).bytes ?? kept {
+        if !passes, asksFor.value, let bytes = own(.value).bytes ?? kept {
             let finding: KeptBytes.Finding? = try keptBytes.search(
                 bytes, header: Self.header(of: .value, in: pairs), isDecoded: hasSchema && !isBad,
                 hasUnfit: own(.error).bytes?.starts(with: "column ".utf8) ?? false
@@ -157,7 +162,7 @@ package final class RowFilter {
             keepsMatch = finding == .bytes
             if finding == .unknownFields { wasUndecoded = true }
         }
-        guard roots.contains(.timestamp), own(.timestamp) == .null else { return passes }
+        guard asksFor.timestamp, own(.timestamp) == .null else { return passes }
         facts.timestamp = .max
         guard try self.passes(facts, keyBytes, valueBytes) == passes else {
             throw Doubt(
@@ -181,7 +186,7 @@ package final class RowFilter {
     }
 
     private func schema(_ id: Int64) throws -> RowSchema? {
-        if schemas[id] == nil, roots.contains(.value), let supplier {
+        if schemas[id] == nil, asksFor.value, let supplier {
             schemas[id] = try RowSchema(
                 Int32(clamping: id), by: supplier, ways: value.ways, mapping: mapping)
         }
@@ -232,7 +237,7 @@ package final class RowFilter {
         throws
     {
         let (root, fields): (FieldRoot, ColumnFields) = part == .key ? (.key, key) : (.value, value)
-        guard roots.contains(root) else { return }
+        guard part == .key ? asksFor.key : asksFor.value else { return }
         let array = kept ?? []
         let bytes = unsafe array.span.bytes
         let header = Self.header(of: part, in: pairs)

@@ -70,7 +70,9 @@ package indirect enum ColumnType: Hashable, Sendable {
     /// How many leaves it has in a file.
     package var leafCount: Int {
         switch self {
-        case .struct, .list, .map: children.reduce(0) { $0 + $1.type.leafCount }
+        case .struct(let fields): fields.reduce(0) { $0 + $1.type.leafCount }
+        case .list(let element): element.type.leafCount
+        case .map(let key, let value): key.type.leafCount + value.type.leafCount
         case .variant: 2
         default: 1
         }

@@ -43,6 +43,7 @@ package struct RowCursor {
         of fields: [Field], from first: Int, _ outer: Levels, in rows: borrowing RowGroup
     ) -> [RowValue] {
         var values: [RowValue] = []
+        values.reserveCapacity(fields.count)
         var leaf = first
         for field in fields {
             let own = (outer.repetition, outer.definition + (field.isRequired ? 0 : 1))
