@@ -34,6 +34,7 @@ def test_a_page_and_a_record_cost_the_same_among_many_partitions(key: list[str])
         assert 0 < costs[1] < 1.5 * costs[0]
 
 
+@pytest.mark.release
 def test_readers_share_the_versions_of_a_schema_and_the_broker_counts_them() -> None:
     with served(f"strom.memory.bytes={LIMIT_MIB << 20}") as api:
         create(api, "events")
