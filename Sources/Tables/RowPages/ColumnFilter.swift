@@ -77,14 +77,16 @@ package indirect enum ColumnFilter: FilterTree {
     }
 
     /// Returns the values to which the filter restricts a field by `=` or `in`; nil if it does not restrict the field to a list.
-    package func fixedValues(ofField id: Int) -> [Literal]? {
+    ///
+    /// `ids` are those of the field, and of any other that always has the same value.
+    package func fixedValues(ofField ids: [Int]) -> [Literal]? {
         switch self {
-        case .all(let parts): return parts.lazy.compactMap { $0.fixedValues(ofField: id) }.first
+        case .all(let parts): return parts.lazy.compactMap { $0.fixedValues(ofField: ids) }.first
         case .any(let parts):
-            let lists: [[Literal]] = parts.compactMap { $0.fixedValues(ofField: id) }
+            let lists: [[Literal]] = parts.compactMap { $0.fixedValues(ofField: ids) }
             return lists.count == parts.count ? Array(lists.joined()) : nil
         case .order(let column, let orders, let literals, let wanted):
-            return column.field.id == id && orders == 0...0 && wanted ? literals.all : nil
+            return ids.contains(column.field.id) && orders == 0...0 && wanted ? literals.all : nil
         case .isNull, .like: return nil
         }
     }

@@ -32,12 +32,10 @@ enum KeyCondition {
         let split: Set<String> = Set(table.columns.splitFields.flatMap(\.columns))
         func fixed(_ name: String, _ column: Column) -> [JSON]? {
             guard !split.contains(name) else { return nil }
-            let literals: [ColumnFilter.Literal]? =
-                filter.fixedValues(ofField: column.id)
-                ?? twins[column.id].flatMap(filter.fixedValues)
-            return literals?.compactMap { $0.json(in: column) }
+            let ids: [Int] = [column.id, twins[column.id] ?? column.id]
+            return filter.fixedValues(ofField: ids)?.compactMap { $0.json(in: column) }
         }
-        if let literals = filter.fixedValues(ofField: RecordColumn.key.id) {
+        if let literals = filter.fixedValues(ofField: [RecordColumn.key.id]) {
             self = .bytes(
                 literals.compactMap { if case .bytes(let bytes) = $0 { bytes } else { nil } },
                 mayDiffer: false)
@@ -178,7 +176,12 @@ extension ColumnFilter.Literal {
             if case .decimal(_, let scale) = column.field.type {
                 return .decimal(DecimalNumber(number, scale: scale).description)
             }
-            return Int64(exactly: number).map { JSON.int($0).spelled(as: kind) }
+            let value: JSON? = Int64(exactly: number).map { JSON.int($0).spelled(as: kind) }
+            // A schema takes a local time only without a zone.
+            guard kind == .timestamp, let text = value?.string, text.hasSuffix("Z") else {
+                return value
+            }
+            return .string(String(text.dropLast()))
         }
     }
 }

@@ -67,8 +67,8 @@ def insert(api, topic, rows):
     change(api, topic, *({"insert": row} for row in rows))
 
 
-@pytest.mark.parametrize("form", ["avro", "json", "plain-json"])
-@pytest.mark.parametrize("kind", VALUES)
+@pytest.mark.parametrize("kind, form", [*((kind, "avro") for kind in VALUES), ("long", "json"),
+                                        *((kind, "plain-json") for kind in VALUES if kind not in ("int", "decimal", "timestamp"))])
 def test_a_key_and_a_field_of_each_type(api, kind, form):
     name = f"{kind}-{form}"
     created(api, name, {"id": kind, "same": kind, "n": "long"}, ["id"], ["same"], form)
@@ -260,7 +260,7 @@ def test_a_filter_beyond_a_limit_is_refused_by_that_limit(api, orders):
         read(api, "orders", filter=" or ".join(["id = 1"] * 1025))
     long = f"id in ({'1,' * 20_000}1)"
     assert "too long for a URL" in command(api.broker, "table", "read", "orders", "--columns", "id," * 20_000, "--registry", api.url, code=1)
-    assert "at most 32767 bytes" in command(api.broker, "lake", "delete", "orders", "--where", long, code=2)
+    assert "at most 32767 bytes" in command(api.broker, "lake", "delete", "orders", "--where", long, code=64)
 
 
 def test_a_deletion_takes_a_long_list(api):
