@@ -23,6 +23,8 @@ struct TableSample {
     private static let fetchBytes: Int = 16 << 10
     /// The last offsets of a partition may be markers, or aborted.
     private static let tailOffsets: Int = 16
+    /// A fetch gives a whole batch, which can have many more records than these; the others count only for the sizes.
+    private static let examinedOffsets: Int = 1024
 
     /// Reads the sample from partitions with these offsets, and lets the table's columns evolve for it.
     init(of table: OpenTable, _ logs: [Range<Offset>]) throws {
@@ -62,8 +64,10 @@ struct TableSample {
         throws
     {
         guard !fetched.isEmpty else { return }
+        let end: Offset = min(range.upperBound, range.lowerBound.advanced(by: Self.examinedOffsets))
+        let examined: Range<Offset> = end.advanced(by: -Self.examinedOffsets)..<end
         let page: RowPage = try table.page {
-            _ = try table.add(fetched, in: range, of: partition, to: $0)
+            _ = try table.add(fetched, in: range.lowerBound..<end, of: partition, to: $0)
         }
         _ = table.joinTwins(
             table.repeatedKeyFields.filter { !table.learned.apartFields.contains($0.key.name) },
@@ -74,7 +78,7 @@ struct TableSample {
         let extent = try fetched.extent(before: range.upperBound)
         storedBytes += Int64(extent.byteCount)
         try fetched.read(extent.offsets, reserving: table.memory) { place, record in
-            if let keys, let key = record.key {
+            if examined ~= place.offset, let keys, let key = record.key {
                 _ = try keys.identity(of: key, in: record)
                 notes.add(key, keys.form, at: place.offset.rawValue)
             }
