@@ -42,7 +42,7 @@ final class PendingBatch {
     /// Completes and returns the batch, in the memory of `spare`; the next record begins a new one.
     func finish(reusing spare: consuming ByteBuffer = ByteBuffer()) -> NumberedBatch {
         precondition(!numbers.isEmpty, "no record was appended")
-        defer { numbers.removeAll(keepingCapacity: true) }
+        defer { numbers = [] }
         var full: RecordBatchBuilder = exchange(
             &builder, with: RecordBatchBuilder(compression: compression))
         number(&full)
