@@ -53,10 +53,7 @@ public final class RowLookup implements Serializable {
         indexed = index.get().getValue().stream().mapToInt(compared::indexOf).toArray();
         fields = new ArrayList<>(scan.fieldsAnd(compared));
         fields.add(TableField.LOOKUP);
-        path =
-                Api.topicPath(scan.table.topic())
-                        + "/lookups"
-                        + scan.query(fields);
+        path = Api.topicPath(scan.table.topic()) + "/lookups" + scan.query(fields);
     }
 
     public RowScan scan() {
