@@ -26,6 +26,8 @@ struct Derivation: Equatable {
     let attempt: TopicScaling.Attempt?
     /// Nil for a rescaling.
     let input: MergeInput?
+    /// The topic's settings, so that two derivations also differ by those which its definition lacks.
+    private let overrides: [String: String]
 
     /// Nil unless the topic is a merged table that is no mirror, or is being rescaled; nil also in a closed cluster.
     init?(_ id: Uuid, in image: MetadataImage) {
@@ -37,6 +39,7 @@ struct Derivation: Equatable {
         else { return nil }
         self.source = source
         input = source.definition.mergeInput
+        overrides = image.overrides(of: .topic(topic.name))
     }
 
     var partitions: [Partition] {
