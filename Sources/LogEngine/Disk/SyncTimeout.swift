@@ -21,7 +21,7 @@ final class SyncTimeout: Sendable {
         /// It doubles with each timeout, so that a disk which is only very slow gets its work done.
         var timeoutMs: Int64
         var unreported: [String: Errno] = [:]
-        /// The queues without a sync. The last one is used first, so that the threads of the others can end.
+        /// The queues without a sync; the last one is used first, so that the threads of the others can end.
         var queues: [WorkQueue] = []
     }
 
