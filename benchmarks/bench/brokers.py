@@ -61,7 +61,7 @@ class Twin(Single):
 
     def __init__(self, case, place, cpu):
         self.name, self.home = "twin", tempfile.mkdtemp(prefix="twin-", dir=place)
-        words = [tools.program("twin"), self.home, *(["--async"] if case.lane == "P" else ["--journal"] if case.id == "W16" else [])]
+        words = [tools.program("twin"), self.home, *(["--async"] if case.lane == "P" else ["--journal"] if case.id != "W2" else [])]
         self.process = subprocess.Popen(tools.pinned(words, cpu), stdout=subprocess.PIPE, text=True)
         self.pid = self.process.pid
         self.address = self.process.stdout.readline().split("kafka=")[1].split()[0]
@@ -160,7 +160,8 @@ class Known:
     def get(self, name, case, pinned):
         cpu = 0 if pinned else None
         if name == "twin":
-            return Twin(case, self.place, cpu)
+            # The twin of three brokers is started by its step.
+            return Twin(case, self.place, cpu) if case.brokers == 1 else Unmanaged(name)
         if case.key == "registry" and name in self.registries:
             return Unmanaged(name, registry=self.registries[name])
         if not case.brokers and name == "kafka" and self.kafka:

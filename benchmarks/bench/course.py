@@ -21,7 +21,7 @@ class Course:
         hours = self.options.hours and max(self.options.hours - self.result["took_seconds"] / 3600, 0.01)
         timetable = Timetable(to_come, self.pace, self.known.names, hours)
         tools.say(timetable)
-        holds = asked("ceilings") or any(case.twin for case in cases)
+        holds = asked("ceilings") or any(case.twin and case.brokers == 1 and "--rate" not in case.words for case in cases)
         self.backed = memory.keep_backed(self.pace.bytes * 3 // 2)
         # Before the ceilings: where freed blocks are discarded, a sync soon after their files are deleted waits for that.
         if asked("start") and self.known.stroms and "start" not in self.result:

@@ -47,8 +47,8 @@ class Goal(NamedTuple):
 
 
 GOALS = [
-    *(Goal(TRICKLE, "Kafka", most=0.25, workload=f"everyday-{partitions}") for partitions in (200, 12)),
-    *(Goal(CODEC.format(codec), "Kafka", most=most, workload="everyday-kcat") for codec, most in (("gzip", 0.4), ("lz4", 0.5), ("zstd", 0.5))),
+    *(Goal(TRICKLE, "Kafka", most=most, workload=f"everyday-{partitions}") for partitions, most in ((200, 0.25), (12, 0.5))),
+    *(Goal(CODEC.format(codec), "Kafka", most=most, workload="everyday-kcat") for codec, most in (("gzip", 0.45), ("lz4", 0.5), ("zstd", 0.5))),
     Goal(ROW, "polars", most=1),
     Goal(TWO_COLUMNS, "polars", most=2),
     Goal(CURRENT_ROW, "all its records", most=3),

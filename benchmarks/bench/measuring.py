@@ -76,7 +76,10 @@ def together(parts):
 
 
 def per(figures, cost):
-    """CPU for each GiB and for each million requests: the broker's own, and the machine's less that of the load and of other programs."""
+    """CPU for each GiB and for each million requests: the broker's own, and the machine's less that of the load and of other programs.
+
+    Also the broker's voluntary context switches for a request, without those of threads that have ended.
+    """
     rest = cost["busy_seconds"] - cost["load_cpu_seconds"] - cost["others_seconds"]
     found = {}
     # The looks lie a moment around the measured part: what is divided is what was used in a second.
@@ -85,6 +88,8 @@ def per(figures, cost):
         if amount:
             found[f"broker_cpu_per_{name}"] = cost["broker_cpu_seconds"] * share / amount
             found[f"machine_cpu_per_{name}"] = rest * share / amount
+    if figures.get("requests"):
+        found["switches_per_request"] = cost["voluntary_switches"] * share / figures["requests"]
     return found
 
 

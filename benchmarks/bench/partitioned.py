@@ -21,6 +21,15 @@ def one_leader(run: Any) -> Figures:
     return produce(run, leaders=1)
 
 
+def steady(run: Any) -> Figures:
+    """2,000 records a second. The twin is the three processes in C, which have a load of their own."""
+    if not isinstance(run.broker, brokers.Unmanaged):
+        return one_leader(run)
+    found: Figures = tools.figures("ceilings", run.place, "--copies", run.pace.seconds)
+    return {"latency_us": {name: found[f"{name}_us"] for name in ("p50", "p99", "p999")},
+            "per": {"broker_cpu_per_million": found["cpu_us"], "switches_per_request": found["switches"]}}
+
+
 def spread_leaders(run: Any) -> Figures:
     return produce(run, leaders=len(run.broker.addresses))
 

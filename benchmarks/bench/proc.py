@@ -81,8 +81,10 @@ def forget_peak(pid):
 
 
 def _machine():
-    user, nice, system, _, _, irq, soft, steal = map(int, _read("/proc/stat").split("\n")[0].split()[1:9])
-    return (user + nice + system + irq + soft) / TICKS, steal / TICKS
+    """The seconds that were busy and stolen, and how many threads were started. Linux does not count those for a process."""
+    lines: dict[str, list[str]] = {name: rest for name, *rest in map(str.split, _read("/proc/stat").splitlines())}
+    user, nice, system, _, _, irq, soft, steal = map(int, lines["cpu"][:8])
+    return (user + nice + system + irq + soft) / TICKS, steal / TICKS, int(lines["processes"][0])
 
 
 def _others(known):
@@ -123,9 +125,9 @@ def look(pids, load=()):
     """What a broker, or a list of them together, and the machine have used until now; `load` are the processes that load them."""
     pids = pids if isinstance(pids, list) else [pids]
     used = total([_process(pid) for pid in pids])
-    busy, stolen = _machine()
+    busy, stolen, threads = _machine()
     return {"time": time.monotonic(), "cpu": tuple(map(sum, zip(*map(cpu_seconds, pids)))), **used, "busy": busy, "stolen": stolen,
-            "others": _others({*pids, *load})}
+            "threads": threads, "others": _others({*pids, *load})}
 
 
 def between(before, after):
@@ -134,4 +136,5 @@ def between(before, after):
     return {"seconds": less("time"), "broker_cpu_seconds": max(b - a for a, b in zip(before["cpu"], after["cpu"])),
             "busy_seconds": less("busy"), "stolen_seconds": less("stolen"), "others_seconds": max(less("others"), 0),
             "minor_faults": less("minor"), "major_faults": less("major"), "voluntary_switches": less("voluntary"),
-            "involuntary_switches": less("involuntary"), "block_bytes": less("written"), "read_bytes": less("read")}
+            "involuntary_switches": less("involuntary"), "block_bytes": less("written"), "read_bytes": less("read"),
+            "threads_per_second": less("threads") / less("time")}

@@ -1,7 +1,7 @@
 """The page: goals, ceilings, the start, a table for each kind of workload, and two drawings."""
 import os
 
-from . import comparison, feature_goals, features, goals, plots, regressions
+from . import comparison, feature_goals, features, goals, plots, regressions, steady
 from .figures import believed, number
 from .page import table
 from .tables import TABLES, Row
@@ -28,16 +28,16 @@ class Report:
     def text(self):
         tables = {name: one.text(self.rows) for name, one in TABLES.items()}
         costs = tables.pop("costs")
-        # Neither the regressions nor the general goals look at the workloads of features.
+        # The regressions do not look at the workloads of features.
         is_general = "start" in self.result or any(case["id"] != "W19" for case in self.result["cases"].values())
-        parts = [self.head() + self.legend(), *((regressions.text(self.result), self.goals()) if is_general else ()), feature_goals.text(self.result),
+        parts = [self.head() + self.legend(), is_general and regressions.text(self.result), *self.goals().values(), feature_goals.text(self.result),
                  comparison.text(self.result), self.machine(), self.start(), self.drawings(), *tables.values(), costs,
                  *features.tables(self.result), self.notes()]
         return "\n\n".join(part for part in parts if part)
 
-    def summary(self):
-        """What benchmarks/report.md keeps: the goals, and under which conditions they were measured."""
-        return "\n\n".join(part for part in (self.head(), self.goals()) if part)
+    def summaries(self):
+        """What benchmarks/report.md keeps: each table of goals that the run has figures for, and under which conditions it was measured."""
+        return {name: f"{self.head()}\n\n{text}" for name, text in self.goals().items() if text}
 
     def head(self):
         r, pace = self.result, self.result["pace"]
@@ -50,9 +50,12 @@ class Report:
                 "Lanes: " + "; ".join(f"**{lane}** {what}" for lane, what in LANES.items()) + ".")
 
     def goals(self):
-        if "strom" not in self.result["brokers"]:
-            return None
-        return "### Goals\n\n" + table(["what", "measured", "goal", "", "`benchmarks/run`"], goals.rows(self.result))
+        """The tables of goals, by the name that --only has for each."""
+        def titled(title, figures):
+            rows = goals.rows(self.result, figures) if "strom" in self.result["brokers"] else []
+            return rows and f"### {title}\n\n" + table(["what", "measured", "goal", "", "`benchmarks/run`"], rows)
+
+        return {"goals": titled("Goals", goals.figures), "ratios": titled("Ratios to a limit", goals.ratios), "steady": "\n\n".join(steady.tables(self.result))}
 
     def machine(self):
         """The ceilings."""

@@ -23,14 +23,20 @@ class Pace:
     ceiling_bytes: int
     # The measured part on many partitions, whose background syncs come round less often.
     partitioned_seconds: float
+    # The measured part of the steady load, which is long enough for the journal to turn.
+    steady_seconds: float
     # Seconds of load that a running broker gets before its first round. A JVM needs them to compile its code.
     first_load: float
 
+    def lasting(self, seconds: float) -> "Pace":
+        """The same, with this measured part for every workload."""
+        return dataclasses.replace(self, seconds=seconds, partitioned_seconds=seconds, steady_seconds=seconds)
+
 
 PACES = {
-    "check": Pace("check", 0.05, 0.2, 1, 0, 64 << 20, 0.2, 2, 32 << 20, 0.2, 0.2),
-    "short": Pace("short", 1, 3, None, 0, 2 << 30, 6, 100, 1 << 30, 6, 120),
-    "full": Pace("full", 5, 60, 5, 3, min(8 << 30, tools.MEMORY // 4), 30, 200, 4 << 30, 35, 120),
+    "check": Pace("check", 0.05, 0.2, 1, 0, 64 << 20, 0.2, 2, 32 << 20, 0.2, 0.2, 0.2),
+    "short": Pace("short", 1, 3, None, 0, 2 << 30, 6, 100, 1 << 30, 6, 60, 120),
+    "full": Pace("full", 5, 60, 5, 3, min(8 << 30, tools.MEMORY // 4), 30, 200, 4 << 30, 35, 60, 120),
 }
 # How far the broker's CPU may vary from round to round, in percent, before there are more of them.
 VARIATION = 5
@@ -79,7 +85,7 @@ def warm_up(case, pace, known, name: str) -> float:
     left = pace.first_load * (CLUSTER_LOAD if case.brokers > 1 else 1) * (FURTHER_LOAD if known.warmed[key] else 1)
     while left > 0:
         seconds, begun = min(math.ceil(left), pace.first_load, WARMING_ROUND), time.monotonic()
-        one = run_round(case, dataclasses.replace(pace, warm_up=0, seconds=seconds, partitioned_seconds=seconds), known, name, False)
+        one = run_round(case, dataclasses.replace(pace.lasting(seconds), warm_up=0), known, name, False)
         # A feature's workload does not tell how long its load ran.
         loaded = one.get("seconds") or time.monotonic() - begun
         known.warmed[key] += loaded

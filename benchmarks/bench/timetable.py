@@ -20,7 +20,7 @@ def wanted(case, pace):
 
 def paced(case, pace):
     """The pace with the measured seconds of this case."""
-    return dataclasses.replace(pace, seconds=pace.partitioned_seconds) if case.id == "W16" else pace
+    return dataclasses.replace(pace, seconds={"W16": pace.partitioned_seconds, "W20": pace.steady_seconds}.get(case.id, pace.seconds))
 
 
 def lasts(case, pace, names):

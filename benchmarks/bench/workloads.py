@@ -97,7 +97,8 @@ PARTITIONED = [
 def in_both_lanes(key, title, words, brokers, work, short):
     # Of an option that is there twice, the step takes the last.
     small = (*words, "--partitions", 6, "--per-request", 2)
-    return [Case(key + suffix, "W16", title, lane, work, words, short=short, brokers=brokers, own=lane == "F", small=small, twin=brokers == 1 and lane == "F")
+    return [Case(key + suffix, "W16", title, lane, work, words, short=0 if lane == "P" and "--rate" in words else short, brokers=brokers,
+                 own=lane == "F", small=small, twin=brokers == 1 and lane == "F")
             for suffix, lane in (("", "F"), ("-p", "P"))]
 
 
@@ -123,9 +124,9 @@ CASES = [
     produce("w4-1", "W4", "acknowledgement of 1 KiB, one connection, one at a time", "P", *unbatched("--record", 1024), short=3),
     produce("w4-1-sync", "W10", "acknowledgement of 1 KiB, one connection, one at a time, synced", "F", *unbatched("--record", 1024), short=3),
     produce("rate", "W4", "10,000 requests/s of 1 KiB on 16 connections", "P",
-            *unbatched("--record", 1024, "--connections", 16, "--rate", 10_000), short=3),
+            *unbatched("--record", 1024, "--connections", 16, "--rate", 10_000), short=3, twin=True),
     produce("rate-sync", "W10", "10,000 requests/s of 1 KiB on 16 connections, synced", "F",
-            *unbatched("--record", 1024, "--connections", 16, "--rate", 10_000), short=3),
+            *unbatched("--record", 1024, "--connections", 16, "--rate", 10_000), short=3, twin=True),
     Case("pass", "W4", "1 KiB from a producer to a waiting consumer, one at a time", "P", steps.one_at_a_time, ("--record", 1024), short=3),
     Case("pass-sync", "W10", "1 KiB from a producer to a waiting consumer, one at a time, synced", "F", steps.one_at_a_time, ("--record", 1024), short=0),
     produce("w5", "W5", "100 B over 1,000 partitions, 100 batches of one record in a request", "P", "--partitions", 1000, "--per-request", 100,
@@ -150,9 +151,11 @@ CASES = [
             config="cleanup.policy=compact,segment.bytes=8388608,min.cleanable.dirty.ratio=0.1"),
     Case("w15", "W15", "10,000 idle connections", "P", steps.idle_connections, (10_000,), once=True, small=(100,)),
     *(case for row in PARTITIONED for case in in_both_lanes(*row)),
+    *(Case("steady" if count == 100 else f"steady-{count}", "W20", f"3 brokers, a steady 2,000 records/s on {count:,} partitions", "H",
+           partitioned.steady, paced(count), short=0, brokers=3, twin=True) for count in PACED_PARTITIONS),
     *(Case(f"three-{load}", "W18", f"3 brokers, librdkafka: {title}", "F", partitioned.clients, (load,), brokers=3) for load, title in (
         ("transactions", "transactions, one after the other"), ("commits", "offset commits, one after the other"),
         ("queue", "100 jobs through a share group"), ("defaults", "1,000 records of 1 KiB between clients with default settings"))),
-    Case("failover", "W17", "a librdkafka producer whose leader is killed", "F", partitioned.failover, (20,), once=True, small=(1,), brokers=3, own=True),
+    Case("failover", "W17", "a librdkafka producer whose leader is killed", "F", partitioned.failover, (16,), once=True, small=(1,), brokers=3, own=True),
     Case("restart", "W17", "kill -9 while 10,000 partitions are written", "F", partitioned.restart, (10_000,), once=True, small=(100,), own=True),
 ]

@@ -2,26 +2,30 @@
 // the page cache to a socket, bytes to a file and to its disk, and three copies.
 //
 //   ceilings DIRECTORY BYTES
+//   ceilings DIRECTORY --copies SECONDS      only the three synced copies
 //
 // Prints one line of JSON. CPU is that of the sending side (what a broker spends), in seconds per GiB.
 #include "ceilings.h"
 
 #include <fcntl.h>
-#include <sys/resource.h>
 #include <sys/sendfile.h>
 #include <sys/wait.h>
 
-enum { CHUNK = 256 << 10, SMALL = 16 << 10, GROUP = 4 << 20, SYNCS = 200, COPIED = 2000 };
+enum { CHUNK = 256 << 10, SMALL = 16 << 10, GROUP = 4 << 20, SYNCS = 200 };
 
 struct cost {
     double seconds, cpu;
 };
 
+double cpu_seconds_of(const struct rusage *usage) {
+    return (double)(usage->ru_utime.tv_sec + usage->ru_stime.tv_sec) +
+           (double)(usage->ru_utime.tv_usec + usage->ru_stime.tv_usec) / 1e6;
+}
+
 static double cpu_seconds(void) {
     struct rusage usage;
     getrusage(RUSAGE_SELF, &usage);
-    return (double)(usage.ru_utime.tv_sec + usage.ru_stime.tv_sec) +
-           (double)(usage.ru_utime.tv_usec + usage.ru_stime.tv_usec) / 1e6;
+    return cpu_seconds_of(&usage);
 }
 
 int listen_somewhere(struct sockaddr_in *address) {
@@ -178,20 +182,18 @@ static void print_syncs(const char *directory, size_t size, const char *name) {
            quantile(latencies, SYNCS, 0.99));
 }
 
-static void print_copies(const char *directory, int is_synced, const char *name, const char *end) {
-    static double latencies[COPIED];
-    replicate(directory, is_synced, latencies, COPIED);
-    printf("\"%s\": {\"p50_us\": %.0f, \"p99_us\": %.0f}%s", name, quantile(latencies, COPIED, 0.5),
-           quantile(latencies, COPIED, 0.99), end);
-}
-
 static void print(const char *name, struct cost cost, uint64_t bytes) {
     printf("\"%s\": {\"megabytes_per_second\": %.1f, \"cpu_seconds_per_gib\": %.4f}, ", name,
            (double)bytes / cost.seconds / 1e6, cost.cpu * 1073741824.0 / (double)bytes);
 }
 
 int main(int count, char **words) {
-    if (count != 3) die("usage: ceilings DIRECTORY BYTES");
+    if (count == 4 && !strcmp(words[2], "--copies") && atof(words[3]) > 0) {
+        print_copies(words[1], 1, atof(words[3]));
+        printf("\n");
+        return 0;
+    }
+    if (count != 3) die("usage: ceilings DIRECTORY (BYTES | --copies SECONDS)");
     uint64_t bytes = strtoull(words[2], NULL, 10);
     bytes -= bytes % CHUNK;
     printf("{");
@@ -210,6 +212,9 @@ int main(int count, char **words) {
     print_syncs(words[1], 4 << 10, "4 KiB");
     print_syncs(words[1], 128 << 10, "128 KiB");
     print_syncs(words[1], 1 << 20, "1 MiB");
-    print_copies(words[1], 1, "three copies of 2,000 records/s, synced", ", ");
-    print_copies(words[1], 0, "three copies of 2,000 records/s, not synced", "}\n");
+    printf("\"three copies of 2,000 records/s, synced\": ");
+    print_copies(words[1], 1, 1);
+    printf(", \"three copies of 2,000 records/s, not synced\": ");
+    print_copies(words[1], 0, 1);
+    printf("}\n");
 }

@@ -1,6 +1,6 @@
 // The least that three copies of a record take: a leader and two followers, each a process, that fetch as Kafka's do.
 // A record is 1 KiB without any format. Each process appends it to its log, and if records are synced, to a journal
-// that was written in advance. The leader syncs on a second thread, while the followers fetch.
+// that was written in advance. The leader syncs on a second thread, while the followers fetch. No log is ever synced.
 #include "ceilings.h"
 
 #include <fcntl.h>
@@ -26,6 +26,10 @@ struct leader {
     struct replica replica;
     _Atomic uint64_t appended, synced;
     int work, done;
+};
+
+struct usage {
+    double cpu_seconds, switches;
 };
 
 static uint64_t least(uint64_t a, uint64_t b) { return a < b ? a : b; }
@@ -140,6 +144,8 @@ static void lead(int producer, const int *followers, struct replica replica) {
 // Sends a record every INTERVAL_NS. Its latency counts from the moment at which it was due.
 static void produce(int leader, double *latencies, uint64_t count) {
     static const uint8_t record[RECORD];
+    // Otherwise the kernel may wake the producer 50 µs late. The program `load` does the same.
+    prctl(PR_SET_TIMERSLACK, 1);
     uint64_t start = now_ns(), sent = 0, acknowledged = 0;
     while (acknowledged < count) {
         uint64_t now = now_ns(), due = start + sent * INTERVAL_NS;
@@ -172,7 +178,8 @@ static void connect_ends(int *near, int *far) {
     close(listener);
 }
 
-void replicate(const char *directory, int is_synced, double *latencies, uint64_t count) {
+// Returns what the three processes have used together.
+static struct usage replicate(const char *directory, int is_synced, double *latencies, uint64_t count) {
     int near[FOLLOWERS + 1], far[FOLLOWERS + 1];
     pid_t children[FOLLOWERS + 1];
     fflush(stdout);
@@ -195,9 +202,27 @@ void replicate(const char *directory, int is_synced, double *latencies, uint64_t
         free(replica.records);
     }
     produce(near[FOLLOWERS], latencies, count);
+    struct usage all = {0, 0};
     for (int i = FOLLOWERS; i >= 0; i--) {
+        struct rusage one;
         kill(children[i], SIGKILL);
-        waitpid(children[i], NULL, 0);
+        if (wait4(children[i], NULL, 0, &one) < 0)
+            die("wait4: %s", strerror(errno));
+        all.cpu_seconds += cpu_seconds_of(&one);
+        all.switches += (double)one.ru_nvcsw;
         close(near[i]);
     }
+    return all;
+}
+
+void print_copies(const char *directory, int is_synced, double seconds) {
+    uint64_t count = (uint64_t)(seconds * 1e9 / INTERVAL_NS) + 1;
+    double *latencies = calloc(count, sizeof *latencies);
+    if (!latencies)
+        die("out of memory");
+    struct usage all = replicate(directory, is_synced, latencies, count);
+    printf("{\"p50_us\": %.0f, \"p99_us\": %.0f, \"p999_us\": %.0f, \"cpu_us\": %.1f, \"switches\": %.2f}",
+           quantile(latencies, count, 0.5), quantile(latencies, count, 0.99), quantile(latencies, count, 0.999),
+           all.cpu_seconds * 1e6 / (double)count, all.switches / (double)count);
+    free(latencies);
 }
