@@ -152,7 +152,7 @@ CASES = [
     Case("w15", "W15", "10,000 idle connections", "P", steps.idle_connections, (10_000,), once=True, small=(100,)),
     *(case for row in PARTITIONED for case in in_both_lanes(*row)),
     *(Case("steady" if count == 100 else f"steady-{count}", "W20", f"3 brokers, a steady 2,000 records/s on {count:,} partitions", "H",
-           partitioned.steady, paced(count), short=0, brokers=3, twin=True) for count in PACED_PARTITIONS),
+           partitioned.steady, paced(count), short=0, small=paced(6), brokers=3, twin=True) for count in PACED_PARTITIONS),
     *(Case(f"three-{load}", "W18", f"3 brokers, librdkafka: {title}", "F", partitioned.clients, (load,), brokers=3) for load, title in (
         ("transactions", "transactions, one after the other"), ("commits", "offset commits, one after the other"),
         ("queue", "100 jobs through a share group"), ("defaults", "1,000 records of 1 KiB between clients with default settings"))),
