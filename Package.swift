@@ -58,7 +58,7 @@ let table: [Row] = [
     .library("JSONSchemas", in: "Formats/Schemas/JSONSchemas", [unchecked, small], imports: "Encoding Security SchemaCore"),
     .library("SchemaFormats", in: "Formats/Schemas/SchemaFormats", [small], imports: "Encoding SchemaCore Avro Protobuf JSONSchemas"),
     .library("SchemaClient", in: "Formats/Schemas/SchemaClient", [small], imports: "Encoding Syscalls Security Configuration HttpClient SchemaCore Protobuf SchemaFormats"),
-    .library("SchemaRegistry", in: "Formats/Schemas/SchemaRegistry", [small], imports: "Encoding Security Configuration SchemaCore Protobuf SchemaFormats SchemaClient"),
+    .library("SchemaRegistry", in: "Formats/Schemas/SchemaRegistry", [small], imports: "Encoding Syscalls Security Configuration SchemaCore Protobuf SchemaFormats SchemaClient"),
     .library("Raft", in: "Cluster/Raft", [optimized], imports: "Scheduling"),
     .library("KafkaProtocol", in: "Protocol/KafkaProtocol", [optimized], imports: "Encoding Bytes CZlib CCodecs CSnappy CLZ4 CZstd"),
     .library("Parquet", in: "Formats/Lake/Parquet", [unchecked], imports: "Bytes KafkaProtocol CZlib Encoding"),
