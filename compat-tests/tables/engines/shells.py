@@ -117,7 +117,7 @@ def released_connector(engine="flink", commit=RELEASED):
 
 def scratch():
     """A folder that lasts as long as this process."""
-    atexit.register(shutil.rmtree, folder := Path(tempfile.mkdtemp(prefix="strom-engines-")))
+    atexit.register(shutil.rmtree, folder := Path(tempfile.mkdtemp(prefix="strom-engines-")), ignore_errors=True)
     return folder
 
 
