@@ -1,3 +1,4 @@
+import Configuration
 import SchemaClient
 import SchemaFormats
 import SchemaRegistry
