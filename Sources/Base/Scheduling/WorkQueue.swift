@@ -12,7 +12,7 @@ package final class WorkQueue: Sendable {
         ///
         /// Event loops and syncs have a higher priority (TI10), and a thread ends when it had no work for a while.
         case background(threads: Int)
-        /// The same at the usual priority, for calls that a producer waits for.
+        /// So many pieces at a time at the usual priority, for calls that a producer waits for.
         case urgent(threads: Int)
     }
 

@@ -195,7 +195,7 @@ package final class BrokerCore: Sendable {
         ) { done(try? $0.get()) }
     }
 
-    /// The same with a time limit, and with the reason why there is no response.
+    /// Sends a request to another broker with a time limit, and gives the reason if there is no response.
     package func askBroker<Request: RequestMessage>(
         _ id: Int32, _ request: Request, over purpose: ConnectionKey.Purpose, timeoutMs: Int64,
         minimumVersion: Int16 = 0,

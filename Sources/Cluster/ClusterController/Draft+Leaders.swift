@@ -180,7 +180,7 @@ extension Draft {
         changeEachPartition(elections, reserving: reserved) { change($1, $2) }
     }
 
-    /// The same for a change that depends on which partition it is.
+    /// Applies a change that depends on which partition it is to every partition; returns true if the batch filled up first.
     mutating func changeEachPartition(
         _ elections: (TopicImage) -> LeaderElection, reserving reserved: Int = 0,
         _ change: (PartitionKey, PartitionImage, LeaderElection) -> PartitionImage?

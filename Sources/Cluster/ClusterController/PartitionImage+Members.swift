@@ -70,7 +70,7 @@ extension PartitionImage {
         return next
     }
 
-    /// The same after a follower has refused to remove committed records that the leader lacks.
+    /// Returns a copy for the case that a follower has refused to remove committed records that the leader lacks.
     ///
     /// Nobody leads, so that no more records are acknowledged on either side.
     func afterRefusal(by follower: Int32) -> PartitionImage {

@@ -12,7 +12,7 @@ package struct ClusterClosure: Sendable, Equatable {
         case draining
         /// The logs take only the markers of open transactions. Clients retry, because the cluster may open again.
         case closed
-        /// The same after a failover to the peer, so clients get a final error.
+        /// The cluster is closed after a failover to the peer, so clients get a final error.
         case replaced
         /// The topics are copies of the peer's, and clients that were left behind cannot move their groups in them.
         case standby

@@ -46,7 +46,7 @@ package struct DeclaredRestore: Sendable, Equatable {
         epoch(after: Array(image.topics.all), now: now)
     }
 
-    /// The same for the partitions of some topics.
+    /// A leader epoch above all that a partition of these topics can have had since.
     package static func epoch(after topics: [TopicImage], now: Timestamp) -> LeaderEpoch {
         var highest = LeaderEpoch.none
         for topic in topics {

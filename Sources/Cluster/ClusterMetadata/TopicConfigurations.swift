@@ -24,7 +24,7 @@ package struct TopicConfigurations {
         resolve(image.overrides(of: .topic(topic.name)), of: topic)
     }
 
-    /// The same without the throttled replicas, whose lists are too long to be read for each partition.
+    /// What holds for a topic, without the throttled replicas, whose lists are too long to be read for each partition.
     package func unthrottled(_ topic: TopicImage) -> TopicConfiguration {
         var overrides = image.overrides(of: .topic(topic.name))
         for name in ThrottledReplicas.settingNames { overrides[name] = nil }

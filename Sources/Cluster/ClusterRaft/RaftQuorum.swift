@@ -82,7 +82,7 @@ package final class RaftQuorum: Sendable {
         step(mayWait: mayWait) { _ in event }
     }
 
-    /// The same for an event that depends on the state; nil for none.
+    /// Passes the node an event that depends on the state; nil for none.
     func step(mayWait: Bool, _ event: (inout State) -> RaftEvent?) {
         let now = Moment(clock())
         let work = state.withLock { state in

@@ -13,7 +13,7 @@ extension Replica {
     package enum Divergence: Sendable {
         /// The leader's log ends the epoch there.
         case epoch(EpochEnd)
-        /// The same, but the follower has compacted records away for those that it must remove. It copies all anew.
+        /// The leader's log ends the epoch there, but the follower has compacted records away for those that it must remove. It copies all anew.
         case compacted(EpochEnd)
         /// The leader has no records near the follower's end; its log starts there.
         case outOfRange(leaderStart: Offset)

@@ -22,7 +22,7 @@ package struct ReplicaLock: Sendable {
         }
     }
 
-    /// The same for a reader that changes nothing, or only adds a watch.
+    /// Runs `body` with the state, for a reader that changes nothing, or only adds a watch.
     @inline(__always) func withUncountedLock<Result, Failure: Error>(
         _ body: (inout sending Replica.State) throws(Failure) -> sending Result
     ) throws(Failure) -> sending Result {

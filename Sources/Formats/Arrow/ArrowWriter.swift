@@ -300,7 +300,7 @@ extension [UInt8] {
 
     fileprivate mutating func add(_ part: borrowing ByteBuffer) -> (Int, Int) { add(part.bytes) }
 
-    /// The same with a bit for each byte, which is 0 or 1.
+    /// Appends a buffer with a bit for each byte, which is 0 or 1, and returns its position and its size.
     fileprivate mutating func add(bitsOf flags: borrowing ByteBuffer) -> (Int, Int) {
         let bytes: RawSpan = flags.bytes
         let start: Int = count

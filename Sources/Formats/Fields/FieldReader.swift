@@ -92,7 +92,7 @@ package final class FieldReader {
         return try decode(bytes)
     }
 
-    /// The same with the value of the header that names the schema.
+    /// Reads a key or a value, given the value of the header that names its schema.
     package func read(_ bytes: RawSpan, header: RawSpan?) throws -> Outcome {
         state = .empty
         try router.find(bytes, header: header)

@@ -40,7 +40,7 @@ package struct Access {
         return has(permission, name, isAudited: isAudited)
     }
 
-    /// The same for a right that the value of a setting or one of Strom's tags requires, and not the API.
+    /// Whether the client has a right that the value of a setting or one of Strom's tags requires, and not the API.
     func has(_ permission: RequiredPermission, _ name: String, isAudited: Bool = true) -> Bool {
         let isAllowed = authorizer.allows(
             permission, name, to: &client.requester, by: loop.image.acls)

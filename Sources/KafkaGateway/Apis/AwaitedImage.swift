@@ -31,7 +31,7 @@ package struct AwaitedImage<Response: ResponseMessage>: Waiting {
         outcome(at: offset, late: late, in: context) { _ in response }
     }
 
-    /// The same for a change that later records complete; `response` returns nil until an image has those.
+    /// Waits for a change that later records complete; `response` returns nil until an image has those.
     static func outcome(
         at offset: Offset, late: Response, in context: RequestContext,
         _ response: @escaping (MetadataImage) -> Response?

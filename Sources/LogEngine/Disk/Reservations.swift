@@ -96,7 +96,7 @@ final class Reservation: Sendable {
         try isKept.withLock { _ throws(Errno) in try write() }
     }
 
-    /// The same for an append that relies on the room; returns false if that is gone.
+    /// Runs an append that relies on the room, during which nobody takes that back; returns false if it is gone.
     func ifKept(_ append: () -> Bool) -> Bool { isKept.withLock { $0 && append() } }
 
     fileprivate func takeBack() {

@@ -146,7 +146,7 @@ package struct TieredLog: Sendable {
         }
     }
 
-    /// The same for a caller that may wait for the object store.
+    /// What the object of a page lists, for a caller that may wait for the object store.
     func contents(of page: ManifestPage) throws(ObjectStoreError) -> TierManifest {
         try tier.manifests.loaded(page.id) { () throws(ObjectStoreError) in
             (try objects.contents(of: page), page.byteCount)

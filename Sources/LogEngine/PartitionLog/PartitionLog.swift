@@ -173,7 +173,7 @@ package final class PartitionLog {
         try open(recovery, now: now)
     }
 
-    /// The same with a cache of open files of its own.
+    /// Opens the log in `directory` with a cache of open files of its own.
     package convenience init(
         opening directory: String, on disk: any Disk, topicID: Uuid? = nil,
         configuration: TopicConfiguration, recovery: RecoveryPlan = RecoveryPlan(), now: Timestamp

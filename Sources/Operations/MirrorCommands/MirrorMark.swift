@@ -25,7 +25,7 @@ struct MirrorMark {
         self.init(configs)
     }
 
-    /// The same from the settings of the topic.
+    /// Reads the mark from a topic's settings; nil if the topic is no copy.
     init?(_ configs: [DescribeConfigsResponse.Results.Configs]) {
         isClosed = configs.contains { $0.name == Self.flag && $0.value == "true" }
         originalID = configs.first { $0.name == Self.id }?.value ?? ""

@@ -151,7 +151,7 @@ struct MirroredProtections {
         )
     }
 
-    /// The same sentences without the cluster `id`, from what its mirror has stored.
+    /// Returns a sentence for each permission that the cluster `id` has revoked, from what its mirror has stored.
     static func revoked(by id: String, in target: KafkaClient, _ standby: StandbyState) -> [String]
     {
         let known: CopyOrigins = CopyOrigins("acl", of: id, in: standby.entries)

@@ -256,7 +256,7 @@ package struct FetchedRecords: ~Copyable {
         try forEachRecord(in: offset..<Offset(rawValue: .max), admits: { _ in true }, body)
     }
 
-    /// The same for a range, which may begin anywhere in the first batch.
+    /// Calls `body` with each record of a range, which may begin anywhere in the first batch.
     ///
     /// It stops where `admits` has no memory for expanding a batch. With `marks`, aborted records are not left out, and
     /// places have ``RecordPosition/uncommitted``.

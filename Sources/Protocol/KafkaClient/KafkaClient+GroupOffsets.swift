@@ -74,7 +74,7 @@ extension KafkaClient {
         return found.merging(try committedOffsets(ofGroups: others, at: broker)) { $1 }
     }
 
-    /// The same for groups that are no share groups; a broker that takes one group in a request gets them pipelined.
+    /// The offsets of groups that are no share groups; a broker that takes one group in a request gets them pipelined.
     package func committedOffsets(ofGroups groups: [String], at broker: Int32) throws(ClientError)
         -> [String: [CommittedOffset]]
     {
@@ -112,7 +112,7 @@ extension KafkaClient {
         try commit(committed, for: group, as: member)
     }
 
-    /// The same with the texts that consumers store beside their offsets.
+    /// Commits offsets for a group, with the texts that consumers store beside them.
     package func commit(
         _ offsets: [CommittedOffset], for group: String, as member: GroupMembership? = nil
     ) throws(ClientError) {

@@ -64,7 +64,7 @@ extension KafkaClient {
         try offsets(query, of: partitions, isolation: .readUncommitted)
     }
 
-    /// The same with an isolation level; the end for `readCommitted` is the last stable offset.
+    /// Looks up offsets in many partitions with an isolation level; the end for `readCommitted` is the last stable offset.
     package func offsets(
         _ query: OffsetQuery, of partitions: [PartitionName], isolation: IsolationLevel
     ) throws(ClientError) -> [PartitionName: FoundOffset] {

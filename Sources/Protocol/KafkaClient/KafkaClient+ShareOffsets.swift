@@ -22,7 +22,7 @@ extension KafkaClient {
         }
     }
 
-    /// The same for many share groups of one coordinator, without those of which it refuses anything.
+    /// The start offsets of many share groups of one coordinator, without the groups of which it refuses anything.
     package func startOffsets(ofGroups groups: [String], at broker: Int32) throws(ClientError)
         -> [String: [CommittedOffset]]
     {

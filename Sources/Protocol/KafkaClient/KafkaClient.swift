@@ -147,7 +147,7 @@ package final class KafkaClient {
         }
     }
 
-    /// The same for many requests, which are pipelined; the answers have their order.
+    /// Sends many requests, which are pipelined, and returns the answers in their order.
     func ask<Request: RequestMessage>(
         each requests: [Request], of destination: Destination = .anyBroker,
         atMost limit: Int16 = .max

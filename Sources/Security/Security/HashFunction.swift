@@ -103,7 +103,7 @@ private struct Digest<Word: DigestWord> {
         return Self.bytes(of: hash)
     }
 
-    /// The same for a message that is itself a hash.
+    /// The hash of all blocks so far and a message that is itself a hash.
     func finished(by message: Hash) -> Hash {
         var block = InlineArray<16, Word>(repeating: 0)
         for index in 0..<8 { block[index] = message[index] }

@@ -32,7 +32,7 @@ package struct SettingSources {
         return given
     }
 
-    /// The same, even if a reference cannot be resolved.
+    /// Merges all sources, even if a reference cannot be resolved.
     func merged() throws(Failure) -> GivenSettings {
         var file: (name: String, text: String)?
         if let configFile { file = (configFile, try Self.contents(of: configFile)) }

@@ -56,7 +56,7 @@ struct IndexKeys {
         return [UInt8(field), length] + (length < 65 ? text : HashFunction.sha256.hash(text))
     }
 
-    /// The same for a value that is compared as a number or a time, which the upper bits of the field tell.
+    /// Encodes a field with a value that is compared as a number or a time, which the upper bits of the field tell.
     static func term(_ term: FieldTerm, ofField field: Int) -> [UInt8] {
         self.term(term.bytes, ofField: term.kind.rawValue << 4 | field)
     }

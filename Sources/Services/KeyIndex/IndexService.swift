@@ -110,7 +110,7 @@ package final class IndexService: Service {
         }
     }
 
-    /// The same at all leaders, for the partitions whose stable records may lack some of those writes.
+    /// Finds the acknowledged writes at all leaders, for the partitions whose stable records may lack some of them.
     package func findUnstableWrites(
         of topic: TopicImage, on broker: BrokerCore,
         _ done: @escaping @Sendable ([Int32: WrittenRecords], String?) -> Void

@@ -23,7 +23,7 @@ struct TermList {
         return terms
     }
 
-    /// The same as ``identity`` for what ``bytes`` gives.
+    /// Returns the ``identity`` from what ``bytes`` gives.
     static func identity(in bytes: ArraySlice<UInt8>) -> ArraySlice<UInt8> {
         let field: Int = Int(bytes.dropFirst().first ?? 0)
         guard field == IndexKeys.identityField || field == IndexKeys.unpostedIdentityField

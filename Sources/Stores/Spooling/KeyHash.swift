@@ -21,7 +21,7 @@ import Security
         unsafe self.init(inProcessOf: identity.span.bytes)
     }
 
-    /// The same for borrowed bytes.
+    /// Makes a hash of borrowed bytes that holds only in this process.
     package init(inProcessOf identity: RawSpan) {
         var first: Hasher = Hasher()
         unsafe identity.withUnsafeBytes { unsafe first.combine(bytes: $0) }

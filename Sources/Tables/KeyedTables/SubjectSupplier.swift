@@ -37,7 +37,7 @@ package final class SubjectSupplier: TableSupplier {
         lineages.lineage(of: identifier, among: try schemas.get().lineage(of: identifier))
     }
 
-    /// The same without the versions of an earlier table; nil if the schema is one of those.
+    /// Returns a schema's lineage without the versions of an earlier table; nil if the schema is one of those.
     package func currentLineage(of identifier: SchemaIdentifier) throws -> Lineage? {
         let schemas: PartSchemas = try schemas.get()
         return lineages.lineage(

@@ -184,7 +184,7 @@ extension OpenTable {
         keyMaker(of: chosen, hasFirstNames: hasFirstNames)(values)
     }
 
-    /// The same for many keys.
+    /// Returns a function that makes the JSON of a key from its columns' values, for many keys.
     func keyMaker(of chosen: [Column], hasFirstNames: Bool = false) -> ([JSON]) -> JSON {
         guard columns[.key][0].kind == .record else { return { $0[0] } }
         let members: [String] = chosen.map {

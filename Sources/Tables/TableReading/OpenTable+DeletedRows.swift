@@ -34,7 +34,7 @@ extension OpenTable {
             found.offset.rawValue, of: partition, epoch: found.leaderEpoch.rawValue)
     }
 
-    /// The same for a record that the index has found, which tells neither its leader epoch nor its producer.
+    /// Returns whether a record that the index has found is still a row; the index tells neither its leader epoch nor its producer.
     func isRow(at offset: Int64, of partition: Int32) throws -> Bool {
         guard let deleted else { return true }
         let first: Int64? = deleted.pending?.firstRecords.offsets(of: partition).ranges.first?

@@ -66,7 +66,7 @@ package struct KeyPlacer {
         partitioner.partition(of: key, count: partitionCount)
     }
 
-    /// The same for the key of a record, whose JSON gets the layout that the topic's keys have.
+    /// Returns where the key of a record belongs, whose JSON gets the layout that the topic's keys have.
     package func destination(ofKeyIn record: ProducedRecord) -> Destination {
         let bytes: [UInt8] = record.key ?? []
         let usual: [UInt8]? =

@@ -22,7 +22,7 @@ package final class LakeTableConfiguration: Sendable, Equatable {
     package let mapping: Int?
     package let deleteLagMs: Int64
     package let partitioning: [PartitionTerm]
-    /// The same for an upsert table, which has no partitions by default, because each update would move its row.
+    /// The partitioning of an upsert table, which has none by default, because each update would move its row.
     package let upsertPartitioning: [PartitionTerm]
     package let commitIntervalMs: Int64
     /// -1 for ever.

@@ -3,7 +3,7 @@ package enum NodeMode: String, Sendable, CaseIterable {
     case active
     /// It keeps its replicas, and leads only what no other node can.
     case maintenance
-    /// The same, and it gets no new replica and no vote.
+    /// It leads only what no other node can, and gets no new replica and no vote.
     case leaving
 
     /// The setting of all brokers that lists the nodes in maintenance.

@@ -40,7 +40,7 @@ package final class MetadataGate: Sendable {
         }
     }
 
-    /// The same for a periodic task of the queue for files, which goes on with the returned round.
+    /// Lets a periodic task of the queue for files pass the barrier, after which it goes on with the returned round.
     package func pass(_ round: SchedulerRound, on core: BrokerCore) -> SchedulerRound? {
         pass(at: round.trustedTime, on: core, wake: core.signal.wake).map { time in
             var round: SchedulerRound = round

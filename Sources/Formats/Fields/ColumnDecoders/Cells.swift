@@ -62,7 +62,7 @@ package struct Cells: ~Copyable {
         guard afford(byteCount) else { throw .bad("its cells would take too much memory") }
     }
 
-    /// The same, but it returns false if the budget is too small.
+    /// Charges output to the budget, and returns false if that is too small.
     @inline(__always) mutating func afford(_ byteCount: Int) -> Bool {
         guard byteCount <= budget else { return false }
         budget &-= byteCount

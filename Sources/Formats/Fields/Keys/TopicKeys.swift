@@ -48,12 +48,12 @@ package final class TopicKeys {
         return name == firstName ? identity : [0xff] + Array(name.utf8) + [0xff] + identity
     }
 
-    /// The same for the key of a record.
+    /// Returns bytes that are equal for the keys of one row, from the key of a record.
     package func rowKey(of key: RawSpan, in record: borrowing Record) throws -> [UInt8] {
         rowKey(of: key, try identity(of: key, in: record))
     }
 
-    /// The same with the value of the header that names the schema.
+    /// Returns bytes that are equal for the keys of one row, given the value of the header that names the schema.
     package func rowKey(of key: [UInt8], header: [UInt8]?) throws -> [UInt8] {
         let identity: [UInt8]? = try identity(of: key, header: header)
         return unsafe rowKey(of: key.span.bytes, identity)
@@ -76,7 +76,7 @@ package final class TopicKeys {
         return try identity(of: key, reader.read(key, of: record))
     }
 
-    /// The same with the value of the header that names the schema.
+    /// Returns a key's identity, given the value of the header that names the schema; nil for a key that is only bytes.
     package func identity(of key: [UInt8], header: [UInt8]? = nil) throws -> [UInt8]? {
         let bytes = unsafe key.span.bytes
         guard let header else { return try identity(of: bytes, reader.read(bytes, header: nil)) }

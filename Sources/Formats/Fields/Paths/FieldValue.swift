@@ -23,7 +23,7 @@ package struct FieldValue: ~Escapable {
     package enum Form: Sendable {
         /// As in the printed record; JSON without a frame keeps its white space.
         case json
-        /// The same without the name of a union's branch, and a string as its characters.
+        /// As `json`, but without the name of a union's branch, and a string as its characters.
         case text
         /// A converted value as its digits or by ISO 8601, and any other as its text.
         case typed

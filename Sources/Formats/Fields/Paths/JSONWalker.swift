@@ -53,7 +53,7 @@ final class JSONWalker {
         return any(start.position, in: text.extracting(start.value.start..<start.value.end), body)
     }
 
-    /// The same from a position on, in one valid value without white space around it.
+    /// Whether `body` holds for a value of a path from a position on, in one valid value without white space around it.
     func any(_ position: Int, in json: RawSpan, _ body: (FieldValue) -> Bool) -> Bool {
         if paths.isEnd(position), !json.has("[", at: 0) || !paths.entersArrays {
             return body(FieldValue(json: json))
@@ -62,7 +62,7 @@ final class JSONWalker {
         return any(position, in: json, &scanner, isLast: true, body)
     }
 
-    /// The same for the scanner's next value, which it consumes unless the result is true or the value `isLast`.
+    /// Whether `body` holds inside the scanner's next value, which it consumes unless the result is true or the value `isLast`.
     private func any(
         _ position: Int, in json: RawSpan, _ scanner: inout JSONScanner, isLast: Bool = false,
         _ body: (FieldValue) -> Bool

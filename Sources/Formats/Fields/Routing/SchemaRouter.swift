@@ -92,7 +92,7 @@ package final class SchemaRouter {
         try find(bytes, copy: header)
     }
 
-    /// The same with the value of the header that names the schema.
+    /// Routes a key or a value, given the value of the header that names its schema.
     package func find(_ bytes: RawSpan, header: RawSpan?) throws {
         hasRoute = false
         if problem != nil { problem = nil }

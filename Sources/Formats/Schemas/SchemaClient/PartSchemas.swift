@@ -102,7 +102,7 @@ package final class PartSchemas {
         }
     }
 
-    /// The same for an id that may be part of a plain number; nil if there is no such schema, or the user may not read it.
+    /// The schema of an id that may be part of a plain number; nil if there is no such schema, or the user may not read it.
     package func schema(guessing identifier: SchemaIdentifier) throws(RegistryError)
         -> CompiledSchema?
     {

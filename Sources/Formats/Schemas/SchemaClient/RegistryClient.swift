@@ -81,7 +81,7 @@ package struct RegistryClient {
         }
     }
 
-    /// The same in Strom's registry, which answers with the whole version; unless it `isChecked`, it need not be compatible.
+    /// Adds a version in Strom's registry, which answers with the whole version; unless it `isChecked`, it need not be compatible.
     package func add(_ schema: RegisteredSchema, to subject: String, isChecked: Bool = true)
         throws(RegistryError) -> RegisteredSchema
     {

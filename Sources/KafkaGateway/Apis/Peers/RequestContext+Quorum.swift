@@ -13,7 +13,7 @@ extension RequestContext {
         ) { header.reply($0 ?? late()) }
     }
 
-    /// The same for an answer with a part of a file.
+    /// Waits for an answer of the metadata quorum that has a part of a file.
     func awaitQuorum<Response: ResponseMessage>(
         _ begin: (Answer<(Response, FileSlice?)>) -> Void, late: @escaping () -> Response
     ) -> Outcome {

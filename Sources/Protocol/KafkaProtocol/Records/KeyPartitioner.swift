@@ -18,7 +18,7 @@ package enum KeyPartitioner: String, CaseIterable, Sendable {
         }
     }
 
-    /// The same for the bytes of an array.
+    /// The partition, of so many, for a key in an array.
     package func partition(of key: [UInt8], count: Int) -> Int32 {
         unsafe partition(of: key.span.bytes, count: count)
     }
@@ -89,7 +89,7 @@ package struct PartitionKeyFilter: Hashable, Sendable {
         partitioner.partition(of: key, count: partitionCount) == partition
     }
 
-    /// The same for the bytes of an array.
+    /// Whether a key in an array belongs in the partition.
     package func has(_ key: [UInt8]) -> Bool { unsafe has(key.span.bytes) }
 
     /// Says where a key belongs instead, and which partitioners would have sent it here.

@@ -77,7 +77,7 @@ final class MarkerWait: Sendable {
         }
     }
 
-    /// The same wherever they are led; below level 5, those of other brokers count as empty.
+    /// Returns the acknowledged writes in some partitions, wherever they are led; below level 5, those of other brokers count as empty.
     func writes(atLeadersOf partitions: [Int32], of topic: TopicImage, during time: Range<Instant>)
         async throws -> [Int32: WrittenRecords]
     {

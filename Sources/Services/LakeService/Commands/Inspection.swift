@@ -132,7 +132,7 @@ final class Inspection {
         try await ask(operation, offsets, of: partition, in: columns)?.reports[0]
     }
 
-    /// The same with the whole answer, and for any columns; it retries transient errors.
+    /// Asks the partition's leader for any columns of an offset range, and returns the whole answer; it retries transient errors.
     func ask(
         _ operation: LakeOperation, _ offsets: Range<Int64>, of partition: Int32,
         in columns: TableColumns

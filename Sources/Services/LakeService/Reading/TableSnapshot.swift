@@ -69,7 +69,7 @@ package final class TableSnapshot {
     /// Whether the log has deleted records before the table had them, so that a gap in its offsets may be a loss.
     package var hasLostOffsets: Bool { metadata[.lostOffsets] > metadata[.compactedOffsets] }
 
-    /// The same, unless an operator has accepted the table since.
+    /// Whether the table has lost offsets that no operator has accepted since.
     package var hasUnsettledLosses: Bool {
         guard hasLostOffsets, let columns else { return false }
         return Divergence(of: metadata, columns, partitionCount: pointer.positions.count) != nil

@@ -5,7 +5,7 @@ extension String {
     /// the terminal; line feeds and tabs stay.
     package var printable: String { escaping(\.changesTerminal) }
 
-    /// The same with line feeds and tabs written out too, so that a name cannot look like another line or column.
+    /// The text with control characters, line feeds and tabs written out, so that a name cannot look like another line or column.
     package var printableLine: String { escaping(\.isControl) }
 
     private func escaping(_ isEscaped: (Unicode.Scalar) -> Bool) -> String {
