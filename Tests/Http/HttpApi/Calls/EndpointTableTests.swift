@@ -57,6 +57,7 @@ import Testing
             "topics/{topic}/delete-records/preview", "topics/{topic}/redrive/preview",
             "topics/{topic}/lookups", "topics/{topic}/places", "topics/{topic}/barrier",
             "topics/{topic}/rows/preview", "topics/{topic}/file/preview",
+            "topics/{topic}/records/search", "topics/{topic}/partitions/{partition}/rows",
         ]
         let expected =
             all.filter { $0.method == "GET" }.map(\.name) + harmless.map { "POST /api/v1/\($0)" }
