@@ -37,7 +37,7 @@ package final class PartSchemas {
 
     /// A topic with a few lost schemas has fewer unknown ids than this.
     private static let maxMisses: Int = 16
-    /// Some dozen versions of a usual size fit. More are better kept once, in the broker's ``SchemaCache``.
+    /// Some dozen versions of a usual size fit; more are better kept once, in the broker's ``SchemaCache``.
     private static let maxIdleBytes: Int = 1 << 20
 
     package init(

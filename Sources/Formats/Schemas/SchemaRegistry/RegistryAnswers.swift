@@ -17,7 +17,7 @@ package final class RegistryAnswers: Sendable, Equatable {
 
     private let state: Lock<State>
 
-    /// Records can name any number of schemas. After so many questions, any change outdates the answers.
+    /// Records can name any number of schemas, so after this many questions any change outdates the answers.
     private static let maxQuestions: Int = 4096
 
     /// `revision` must be read before the first question, and must rise before each change of the registry.
