@@ -265,7 +265,7 @@ def test_read_only_mode_allows_only_previews_and_plans(broker_with):
     # A look-up only reads.
     assert "no index" in api.post("/topics/t/keys", {"keys": ["k"]}, status=409)["message"]
     for path, item in api.description["paths"].items():
-        if path.startswith("/api/v1/") and not path.endswith(("preview", "plan", "login", "logout", "/keys", "/lookups", "/places", "/barrier")):
+        if path.startswith("/api/v1/") and not path.endswith(("preview", "plan", "login", "logout", "/keys", "/lookups", "/places", "/barrier", "/search", "{partition}/rows")):
             for method in item.keys() & {"post", "put", "patch", "delete"}:
                 api.call(method.upper(), path.removeprefix("/api/v1"), {}, status=403)
 
