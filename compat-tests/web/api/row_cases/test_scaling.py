@@ -27,10 +27,14 @@ def test_a_page_and_a_record_cost_the_same_among_many_partitions(key: list[str])
             strom(api.broker, "table", "load", name, "-", "--partitions", str(count), *key, text="id\n" + "".join(f"{n}\n" for n in range(500)))
             last = max(api.get(f"/topics/{name}/table")["partitions"], key=lambda each: each["endOffset"])
             query: dict[str, int] = {"to": last["endOffset"]} | ({"snapshotOffset": last["endOffset"]} if key else {})
-            before: float = reply_bytes(api)
-            assert arrow(api, f"/topics/{name}/partitions/{last['partition']}/rows", None, 200, **query)[0].num_rows > 0
-            api.post(f"/topics/{name}/rows", {"rows": [{"insert": {"id": 1}}]})
-            costs.append(reply_bytes(api) - before)
+            tries: list[float] = []
+            # After a load of keys, the first try asks about all partitions once.
+            for _ in range(3):
+                before: float = reply_bytes(api)
+                assert arrow(api, f"/topics/{name}/partitions/{last['partition']}/rows", None, 200, **query)[0].num_rows > 0
+                api.post(f"/topics/{name}/rows", {"rows": [{"insert": {"id": 1}}]})
+                tries.append(reply_bytes(api) - before)
+            costs.append(min(tries))
         assert 0 < costs[1] < 1.5 * costs[0]
 
 
