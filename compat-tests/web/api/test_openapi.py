@@ -24,6 +24,7 @@ exclude-method = "DELETE"
 parameters = { "path.topic" = "orders", "path.group" = "billing", "path.broker" = "1", "query.follow" = "false" }
 """
 # Valid calls that would only make the later ones slow: thousands of partitions, and a quota for the caller.
+# A revision of deleted rows that the broker has not reached means that it lags, for which 503 is the right answer.
 HOOKS = """
 import schemathesis
 
@@ -34,6 +35,8 @@ def before_call(context, case, kwargs):
         body["partitions"] = 20
     if isinstance(body.get("entity"), dict):
         body["entity"] = {kind: "other" if name is None else name for kind, name in body["entity"].items()}
+    if isinstance((case.query or {}).get("revision"), int):
+        case.query["revision"] = min(case.query["revision"], 0)
 """
 
 
