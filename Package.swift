@@ -214,7 +214,7 @@ let table: [Row] = [
     .tests("TablesTests", in: "Tables", imports: "Filtering RecordText RowFiltering UserInput KafkaClient KafkaProtocol SchemaFormats Bytes Encoding Configuration SchemaCore Parquet LakeColumns"),
     .tests("TableReadingTests", in: "Tables/TableReading", imports: "Encoding Bytes Syscalls Telemetry Configuration SchemaCore SchemaFormats SchemaClient SchemaRegistry KafkaProtocol KafkaMessages ServiceMessages KafkaClient Parquet Fields LakeColumns Spooling ClusterMetadata KeyedTables TableReading SimulationCore StorageSimulation"),
     .tests("MergeEnginesTests", in: "Tables/MergeEngines", imports: "Bytes Encoding Configuration SchemaCore SchemaFormats SchemaClient SchemaRegistry KafkaProtocol MergeEngines SimulationCore"),
-    .tests("TableFilesTests", in: "Tables/TableFiles", imports: "Encoding Syscalls LogEngine Spooling TableFiles"),
+    .tests("TableFilesTests", in: "Tables/TableFiles", imports: "Encoding Syscalls LogEngine Spooling TableWriting TableFiles"),
     .tests("TableWritingTests", in: "Tables/TableWriting", imports: "Encoding SchemaCore JSONSchemas SchemaFormats LakeColumns TableWriting"),
     .tests("RowPagesTests", in: "Tables/RowPages", imports: "RowPages Filtering LakeColumns Fields Arrow Parquet KafkaProtocol SchemaFormats Bytes"),
     .tests("MessageCompilerTests", in: "Tools/MessageCompiler", imports: "MessageCompiler"),

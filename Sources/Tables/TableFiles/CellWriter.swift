@@ -1,6 +1,7 @@
 import Encoding
-import Fields
 import SchemaCore
+import Fields
+import TableWriting
 
 /// Writes a text of a file as the JSON that POST /rows takes for its column.
 ///
@@ -11,20 +12,20 @@ struct CellWriter {
         case written, null
         /// It does not fit the column. A part of it may be written.
         case misfit
-        /// The column takes JSON, which its ``FileColumn`` must write.
+        /// The column takes JSON, which its ``DeclaredColumn`` must write.
         case nested
     }
 
-    let kind: FileColumn.Kind
+    let kind: DeclaredColumn.Kind
     private let digits: (whole: Int, scale: Int)
-    private let isSmall: Bool
     private let mark: FileOptions.DecimalMark
     private let order: FileOptions.DateOrder?
 
-    init(_ column: FileColumn, _ mark: FileOptions.DecimalMark?, _ order: FileOptions.DateOrder?) {
+    init(
+        _ column: DeclaredColumn, _ mark: FileOptions.DecimalMark?, _ order: FileOptions.DateOrder?
+    ) {
         kind = column.kind
         digits = (column.precision - column.scale, column.scale)
-        isSmall = column.isSmall
         self.mark = mark ?? .point
         self.order = order
     }
@@ -37,7 +38,7 @@ struct CellWriter {
         case _ where cell.spellsNull: return .null
         case .json, .extra, .variant: return .nested
         case _ where cell.spellsNaN && kind != .float && kind != .double: return .null
-        case .record, .union, .list, .map: return .nested
+        case .struct, .union, .list, .map: return .nested
         case .boolean:
             guard let value = cell.spelledBoolean ?? cell.spelledAnswer else { return .misfit }
             json.write(boolean: value)
@@ -49,7 +50,7 @@ struct CellWriter {
     /// Writes a number, a date or a time; false if it does not fit.
     func write(text: RawSpan, to json: inout JSONWriter) -> Bool {
         switch kind {
-        case .long, .decimal, .float, .double: return write(number: text, to: &json)
+        case .int, .long, .decimal, .float, .double: return write(number: text, to: &json)
         case .timeMillis, .timeMicros, .timeNanos: return Self.write(string: text, to: &json)
         case .date: return DateText(text, order: order)?.writeDate(to: &json) ?? false
         case .timestamp, .timestamptz, .localNanos, .timestampNanos:
@@ -75,8 +76,9 @@ struct CellWriter {
             return true
         }
         switch kind {
-        case .long:
-            guard let whole = number.value.integer, !isSmall || Int32(exactly: whole) != nil else {
+        case .int, .long:
+            guard let whole = number.value.integer, kind == .long || Int32(exactly: whole) != nil
+            else {
                 return false
             }
             json.write(integer: whole)

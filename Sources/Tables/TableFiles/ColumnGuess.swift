@@ -1,5 +1,4 @@
 import Encoding
-import Fields
 import TableWriting
 
 /// What all values of a column have in common, which gives the narrowest type that loses nothing of them.
@@ -111,43 +110,43 @@ struct ColumnGuess {
     var allDates: [DateGuess] { hasDates ? [dates] : parts.flatMap(\.guess.allDates) }
 
     /// Returns the column of a new table; `options` have the decimal mark and the order of dates of the file.
-    func column(named name: String, _ options: FileOptions, depth: Int = 1) -> FileColumn {
-        let text: FileColumn = FileColumn(name: name, kind: .string)
+    func column(named name: String, _ options: FileOptions, depth: Int = 1) -> DeclaredColumn {
+        let text: DeclaredColumn = DeclaredColumn(name: name, kind: .string)
         guard strays.isEmpty else { return text }
         switch kinds {
-        case .boolean: return FileColumn(name: name, kind: .boolean)
+        case .boolean: return DeclaredColumn(name: name, kind: .boolean)
         case .number: return numbers.column(named: name, options)
-        case [] where numbers.hasNaN: return FileColumn(name: name, kind: .double)
-        case .date: return FileColumn(name: name, kind: dates.kind(options))
+        case [] where numbers.hasNaN: return DeclaredColumn(name: name, kind: .double)
+        case .date: return DeclaredColumn(name: name, kind: dates.kind(options))
         case _ where depth > Self.maxDepth: return text
         case .list:
             let element: ColumnGuess = parts.first?.guess ?? ColumnGuess()
-            return FileColumn(
+            return DeclaredColumn(
                 name: name, kind: .list,
                 fields: [element.column(named: "element", options, depth: depth + 1)])
         case .object where !parts.isEmpty:
-            let fields: [FileColumn] = parts.map {
+            let fields: [DeclaredColumn] = parts.map {
                 $0.guess.column(named: $0.name, options, depth: depth + 1)
             }
-            let named: [FileColumn]? = try? FileColumn.named(fields, in: options.format)
-            return named.map { FileColumn(name: name, kind: .record, fields: $0) } ?? text
+            let named: [DeclaredColumn]? = try? DeclaredColumn.named(fields, in: options.format)
+            return named.map { DeclaredColumn(name: name, kind: .struct, fields: $0) } ?? text
         default: return text
         }
     }
 
     /// Returns a table's column with the wider numbers and the further fields that these values need.
-    func widening(_ column: FileColumn, _ options: FileOptions) -> FileColumn {
-        var wider: FileColumn = column
+    func widening(_ column: DeclaredColumn, _ options: FileOptions) -> DeclaredColumn {
+        var wider: DeclaredColumn = column
         switch column.kind {
-        case .long, .decimal: return numbers.widening(column, options)
+        case .int, .long, .decimal: return numbers.widening(column, options)
         case .list, .map:
             for part in parts {
                 wider.fields[column.fields.count - 1] = part.guess.widening(
                     wider.fields[column.fields.count - 1], options)
             }
-        case .record:
+        case .struct:
             for (name, guess) in parts {
-                if let index = FileColumn.find(name, among: wider.fields) {
+                if let index = DeclaredColumn.find(name, among: wider.fields) {
                     wider.fields[index] = guess.widening(wider.fields[index], options)
                 } else if guess.valueCount > 0, !column.isOpen {
                     wider.fields.append(guess.added(named: name, options))
@@ -159,7 +158,7 @@ struct ColumnGuess {
     }
 
     /// Returns the column that a table gets for a name that it lacks.
-    func added(named name: String, _ options: FileOptions) -> FileColumn {
-        column(named: FileColumn.name(for: name, in: options.format), options)
+    func added(named name: String, _ options: FileOptions) -> DeclaredColumn {
+        column(named: DeclaredColumn.name(for: name, in: options.format), options)
     }
 }

@@ -1,4 +1,4 @@
-import Fields
+import TableWriting
 
 /// What the dates of a column have in common.
 struct DateGuess {
@@ -43,7 +43,7 @@ struct DateGuess {
     }
 
     /// Returns the type of a new column; `options` have the order of the file.
-    func kind(_ options: FileOptions) -> FileColumn.Kind {
+    func kind(_ options: FileOptions) -> DeclaredColumn.Kind {
         guard orders.contains(options.dates ?? .dmy), options.dates != nil || !needsOrder else {
             return .string
         }

@@ -1,8 +1,8 @@
 import Encoding
-import Fields
 import SchemaCore
 import Spooling
 import Syscalls
+import TableWriting
 
 /// The passes that turn a file's cells into the values of their columns.
 extension FileLoad {
@@ -135,7 +135,7 @@ extension FileLoad {
     }
 
     private func write(
-        _ given: JSON, in column: FileColumn, _ options: FileOptions, to json: inout JSONWriter
+        _ given: JSON, in column: DeclaredColumn, _ options: FileOptions, to json: inout JSONWriter
     ) -> CellWriter.Outcome {
         guard survey.isCSV, let cell = given.string else {
             return column.write(given, options, to: &json)
@@ -143,7 +143,7 @@ extension FileLoad {
         return column.write(cell: cell, options, to: &json)
     }
 
-    private func fits(_ given: JSON, in column: FileColumn, _ options: FileOptions) -> Bool {
+    private func fits(_ given: JSON, in column: DeclaredColumn, _ options: FileOptions) -> Bool {
         var json: JSONWriter = JSONWriter()
         return write(given, in: column, options, to: &json) != .misfit
     }
@@ -162,7 +162,7 @@ extension FileLoad {
 
     /// Returns what would make a value fit its column.
     private func remedy(for given: JSON, at index: Int, in line: Int) -> String {
-        let column: FileColumn = columns[index]
+        let column: DeclaredColumn = columns[index]
         if let wider = widerColumns[index], fits(given, in: wider, options) {
             return "--widen makes the column wide enough for the file's values."
         }

@@ -1,8 +1,7 @@
 import Encoding
-import Fields
 package import Spooling
 import Syscalls
-import TableWriting
+package import TableWriting
 
 /// A file that has been checked, with the columns into which its rows go.
 ///
@@ -15,12 +14,12 @@ package struct FileLoad {
     /// Whether the table, or the schema of its topic, must be created.
     package let isNew: Bool
     /// The column for each of the file's ``names``.
-    package private(set) var columns: [FileColumn] = []
+    package private(set) var columns: [DeclaredColumn] = []
     package private(set) var key: [String] = []
     /// The `columns` of POST /rows: those of the file, if the table has others that keep their values.
     package private(set) var partialColumns: [String]?
     /// The columns that the table lacks or has too narrow, for `widen` of PATCH /table.
-    package private(set) var neededColumns: [FileColumn] = []
+    package private(set) var neededColumns: [DeclaredColumn] = []
     /// What the user should know of how the file was understood.
     package private(set) var notes: [String]
     let survey: FileSurvey
@@ -30,7 +29,7 @@ package struct FileLoad {
     /// With the file's decimal mark and order of dates, and the table's format.
     private(set) var options: FileOptions
     /// For each position, the column that `--widen` would give it.
-    private(set) var widerColumns: [Int: FileColumn] = [:]
+    private(set) var widerColumns: [Int: DeclaredColumn] = [:]
 
     package var names: [String] { survey.names }
     package var rowCount: Int { survey.rowCount }
@@ -44,9 +43,9 @@ package struct FileLoad {
     ) throws {
         self.open = open
         reading = given
-        let types: [FileColumn] = try given.types.map { try FileColumn($0, ofType: $1) }
-        func typed(_ name: String) -> FileColumn? {
-            types.last { FileColumn.find($0.name, among: [Self.named(name)]) != nil }
+        let types: [DeclaredColumn] = try given.types.map { try DeclaredColumn($0, ofType: $1) }
+        func typed(_ name: String) -> DeclaredColumn? {
+            types.last { DeclaredColumn.find($0.name, among: [Self.named(name)]) != nil }
         }
         survey = try FileSurvey(
             of: FileRows(open(), given), given,
@@ -57,7 +56,7 @@ package struct FileLoad {
         isNew =
             table.map { [survey] in !$0.hasSchema && $0.isEmpty && !survey.names.contains("__value")
             } ?? true
-        var chosen: [Int: FileColumn] = [:]
+        var chosen: [Int: DeclaredColumn] = [:]
         for type in types { chosen[try position(of: type.name)] = type }
         if let table, !isNew {
             options.format = table.format ?? .plainJSON
@@ -72,21 +71,21 @@ package struct FileLoad {
     }
 
     /// A column that answers to a name of the file, and to that name in a table.
-    private static func named(_ name: String) -> FileColumn {
-        FileColumn(name: FileColumn.plainName(name), kind: .string, aliases: [name])
+    private static func named(_ name: String) -> DeclaredColumn {
+        DeclaredColumn(name: DeclaredColumn.plainName(name), kind: .string, aliases: [name])
     }
 
     /// A column whose name says that it has codes is text, because a later file may have one that begins with a zero.
-    private static func code(named name: String) -> FileColumn? {
+    private static func code(named name: String) -> DeclaredColumn? {
         ["zip", "zipcode", "postcode", "postalcode", "plz", "phone"]
             .contains(name.lowercased().filter(\.isLetter))
-            ? FileColumn(name: name, kind: .string) : nil
+            ? DeclaredColumn(name: name, kind: .string) : nil
     }
 
     private func position(of name: String) throws(Failure) -> Int {
         guard
             let index = names.firstIndex(of: name)
-                ?? FileColumn.find(name, among: names.map(Self.named))
+                ?? DeclaredColumn.find(name, among: names.map(Self.named))
         else {
             throw Failure("the file has no column \(name)", advice: "It has \(Self.listed(names)).")
         }
@@ -94,13 +93,13 @@ package struct FileLoad {
     }
 
     /// Returns the column that the values at a position get, unless the user has named a type.
-    private mutating func newColumn(at index: Int, _ chosen: FileColumn?) -> FileColumn {
+    private mutating func newColumn(at index: Int, _ chosen: DeclaredColumn?) -> DeclaredColumn {
         let (name, guess): (String, ColumnGuess) = (names[index], survey.guesses[index])
         if var column = chosen ?? Self.code(named: name) {
             column.name = name
             return column
         }
-        let column: FileColumn = guess.column(named: name, options)
+        let column: DeclaredColumn = guess.column(named: name, options)
         var ordered: FileOptions = options
         ordered.dates = options.dates ?? guess.dates.orders.first
         if column.kind == .string, guess.column(named: name, ordered).kind != .string {
@@ -113,15 +112,15 @@ package struct FileLoad {
         return column
     }
 
-    private mutating func choose(_ chosen: [Int: FileColumn]) throws(Failure) {
+    private mutating func choose(_ chosen: [Int: DeclaredColumn]) throws(Failure) {
         for index in names.indices { columns.append(newColumn(at: index, chosen[index])) }
         let positions: [Int] = try options.key.map(position)
-        columns = try FileColumn.named(columns, in: options.format)
+        columns = try DeclaredColumn.named(columns, in: options.format)
         key = positions.map { columns[$0].name }
         for index in positions { columns[index].isRequired = true }
     }
 
-    private mutating func find(in table: TableColumnList, _ chosen: [Int: FileColumn])
+    private mutating func find(in table: TableColumnList, _ chosen: [Int: DeclaredColumn])
         throws(Failure)
     {
         key = table.key
@@ -132,13 +131,13 @@ package struct FileLoad {
                 advice: "Leave out --primary-key. \(Self.replacing)")
         }
         for index in names.indices {
-            let column: FileColumn = try column(at: index, in: table, chosen[index])
+            let column: DeclaredColumn = try column(at: index, in: table, chosen[index])
             guard !columns.contains(where: { $0.name == column.name }) else {
                 throw Failure("two columns of the file mean the column \(column.name)")
             }
             columns.append(column)
         }
-        let missing: [FileColumn] = table.columns.filter { own in
+        let missing: [DeclaredColumn] = table.columns.filter { own in
             !columns.contains { $0.name == own.name }
         }
         if table.keepsColumns, !missing.isEmpty { partialColumns = columns.map(\.name) }
@@ -157,20 +156,22 @@ package struct FileLoad {
     }
 
     /// Returns the column of an existing table for a position of the file, as it will be once the table is widened.
-    private mutating func column(at index: Int, in table: TableColumnList, _ chosen: FileColumn?)
-        throws(Failure) -> FileColumn
+    private mutating func column(
+        at index: Int, in table: TableColumnList, _ chosen: DeclaredColumn?
+    )
+        throws(Failure) -> DeclaredColumn
     {
         let widens: Bool = options.widens && table.format != nil
         guard var column = table.column(named: names[index]) else {
             guard widens else { throw Self.lack(of: names[index], in: table) }
-            var added: FileColumn = newColumn(at: index, chosen)
-            added.name = FileColumn.name(for: added.name, in: options.format)
+            var added: DeclaredColumn = newColumn(at: index, chosen)
+            added.name = DeclaredColumn.name(for: added.name, in: options.format)
             neededColumns.append(added)
             return added
         }
         let isKey: Bool = key.contains(column.name)
         column.isRequired = column.isRequired || isKey
-        var wider: FileColumn = chosen ?? survey.guesses[index].widening(column, options)
+        var wider: DeclaredColumn = chosen ?? survey.guesses[index].widening(column, options)
         (wider.name, wider.isRequired) = (column.name, column.isRequired)
         guard wider.typeName != column.typeName else { return column }
         let canWiden: Bool = table.format != nil && !isKey

@@ -1,6 +1,6 @@
 import Encoding
-import Fields
 import Syscalls
+import TableWriting
 
 /// The first pass through a file: what its columns hold, and how it writes numbers and dates.
 ///
@@ -18,11 +18,11 @@ struct FileSurvey {
     /// The lines of the first and the last row of CSV.
     private(set) var lines: (first: Int?, last: Int?) = (nil, nil)
     /// For each name, the column that the table or the user has fixed for it.
-    private var fixed: [FileColumn?] = []
+    private var fixed: [DeclaredColumn?] = []
 
     /// `fixedColumn` returns the column of a name whose type does not follow from its values.
     init(
-        of start: FileRows, _ options: FileOptions, fixedColumn: (String) -> FileColumn?,
+        of start: FileRows, _ options: FileOptions, fixedColumn: (String) -> DeclaredColumn?,
         progress: (Int) throws -> Void
     ) throws {
         var rows: FileRows = start

@@ -1,5 +1,5 @@
 import Encoding
-import Fields
+import TableWriting
 
 /// What the numbers of a column have in common, with either decimal mark.
 struct NumberGuess {
@@ -96,8 +96,10 @@ struct NumberGuess {
     }
 
     /// Returns the column of a new table.
-    func column(named name: String, _ options: FileOptions) -> FileColumn {
-        func column(_ kind: FileColumn.Kind) -> FileColumn { FileColumn(name: name, kind: kind) }
+    func column(named name: String, _ options: FileOptions) -> DeclaredColumn {
+        func column(_ kind: DeclaredColumn.Kind) -> DeclaredColumn {
+            DeclaredColumn(name: name, kind: kind)
+        }
         guard let digits = digits(options) else { return column(.string) }
         let isFloating: Bool = digits.hasExponent || isNotFinite || hasNaN && digits.fitsDouble
         if digits.written.scale == 0, !isFloating {
@@ -110,21 +112,22 @@ struct NumberGuess {
         let scale: Int = max(digits.written.scale, 2)
         guard !isFloating, !options.storesJSON, digits.written.whole + scale <= Self.maxPrecision
         else { return column(.string) }
-        return FileColumn(
+        return DeclaredColumn(
             name: name, kind: .decimal,
             precision: digits.written.whole + scale <= 14 ? 18 : Self.maxPrecision, scale: scale)
     }
 
     /// Returns a table's column if it holds these numbers, or else one that does; the broker adds the digits that its rows need.
-    func widening(_ column: FileColumn, _ options: FileOptions) -> FileColumn {
+    func widening(_ column: DeclaredColumn, _ options: FileOptions) -> DeclaredColumn {
         guard let digits = digits(options) else { return column }
-        var wider: FileColumn = column
-        wider.isSmall = false
-        if column.kind == .long, digits.fitsLong, !isNotFinite {
+        var wider: DeclaredColumn = column
+        if column.kind == .int { wider.kind = .long }
+        let isWhole: Bool = wider.kind == .long
+        if isWhole, digits.fitsLong, !isNotFinite {
             return digits.fitsInt ? column : wider
         }
-        let scale: Int = max(digits.needed.scale, column.kind == .long ? 2 : column.scale)
-        let ownWhole: Int = column.kind == .long ? Self.longDigits : column.precision - column.scale
+        let scale: Int = max(digits.needed.scale, isWhole ? 2 : column.scale)
+        let ownWhole: Int = isWhole ? Self.longDigits : column.precision - column.scale
         let whole: Int = max(digits.needed.whole, min(ownWhole, Self.longDigits), 1)
         if column.kind == .decimal, !isNotFinite, scale == column.scale,
             digits.needed.whole <= column.precision - scale
@@ -133,7 +136,7 @@ struct NumberGuess {
         }
         let isDouble: Bool =
             isNotFinite || whole + scale > Self.maxPrecision
-            || column.kind == .long && self.column(named: "", options).kind == .double
+            || isWhole && self.column(named: "", options).kind == .double
         guard !isDouble || digits.fitsDouble else { return column }
         (wider.kind, wider.precision, wider.scale) =
             isDouble ? (.double, 0, 0) : (.decimal, whole + scale, scale)

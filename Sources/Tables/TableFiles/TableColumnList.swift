@@ -1,11 +1,10 @@
 package import Encoding
-import Fields
-import TableWriting
+package import TableWriting
 
 /// The columns of an existing table that a row can have, from the table's description.
 package struct TableColumnList {
     /// The key's columns that the value does not repeat, and then those of the value.
-    package private(set) var columns: [FileColumn] = []
+    package private(set) var columns: [DeclaredColumn] = []
     /// The names among them of the primary key's columns.
     package private(set) var key: [String] = []
     /// Whether the value has columns, and not only bytes.
@@ -43,16 +42,18 @@ package struct TableColumnList {
             else { continue }
             if !given.isEmpty { key.append(field["twin"]?.string ?? name) }
             guard field["twin"]?.string == nil else { continue }
-            var column: FileColumn = FileColumn(described: field)
+            var column: DeclaredColumn = DeclaredColumn(described: field)
             column.aliases.append(exchange(&column.name, with: name))
             columns.append(column)
         }
         columns +=
-            hasSchema ? values.map(FileColumn.init) : [FileColumn(name: "__value", kind: .binary)]
+            hasSchema
+            ? values.map(DeclaredColumn.init(described:))
+            : [DeclaredColumn(name: "__value", kind: .binary)]
     }
 
     /// Returns the column that a name in a file means.
-    func column(named name: String) -> FileColumn? {
-        FileColumn.find(name, among: columns).map { columns[$0] }
+    func column(named name: String) -> DeclaredColumn? {
+        DeclaredColumn.find(name, among: columns).map { columns[$0] }
     }
 }

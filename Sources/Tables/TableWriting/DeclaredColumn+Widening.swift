@@ -10,10 +10,11 @@ extension DeclaredColumn {
 
     private var exactDigits: Column.Digits? {
         guard kind == .decimal else { return kind == .int || kind == .long ? .long : nil }
-        return Column.Digits(precision: Int(precision), scale: Int(scale))
+        return Column.Digits(precision: precision, scale: scale)
     }
 
-    private var isNumber: Bool { exactDigits != nil || kind == .float || kind == .double }
+    /// Whether its values are numbers.
+    package var isNumber: Bool { exactDigits != nil || kind == .float || kind == .double }
 
     /// Whether its type has the values of another one.
     func holds(_ old: DeclaredColumn, in format: SchemaGenerator) -> Bool {
@@ -62,7 +63,7 @@ extension DeclaredColumn {
             let digits: Column.Digits? = exactDigits.flatMap { other.exactDigits?.joined(with: $0) }
             common = DeclaredColumn(
                 name: name, kind: digits == nil ? .double : .decimal,
-                precision: Int64(digits?.precision ?? 0), scale: Int64(digits?.scale ?? 0))
+                precision: digits?.precision ?? 0, scale: digits?.scale ?? 0)
         } else {
             return nil
         }
@@ -75,7 +76,7 @@ extension DeclaredColumn {
         path: [String], old: DeclaredColumn, new: DeclaredColumn
     )] {
         guard kind == new.kind, !fields.isEmpty else {
-            return typeName == new.typeName ? [] : [([], self, new)]
+            return kind == new.kind && exactDigits == new.exactDigits ? [] : [([], self, new)]
         }
         guard kind == .struct else { return zip(fields, new.fields).flatMap { $0.changes(to: $1) } }
         return fields.flatMap { own in

@@ -1,27 +1,45 @@
 package import Encoding
 package import Fields
 
-/// A column as a statement declares it, or a part of one.
+/// A column as a statement declares it or a file needs it, or a part of one.
 package struct DeclaredColumn: Equatable {
-    /// The types that a statement can give a column.
+    /// The type of a column.
     package enum Kind: String, CaseIterable {
         case boolean, int, long, float, double, decimal, string, binary
         case date, timestamp, timestamptz, timeMillis, timestampNanos, localNanos
         case `struct`, list, map
         /// Any other type, which no schema is generated for; a statement that names it declares the struct that stores a Variant.
         case variant
+        /// Only a producer's schema gives a column one of these types.
+        case json, extra, union, timeMicros, timeNanos
+
+        /// The types that a statement can give a column.
+        static var declarable: ArraySlice<Kind> { allCases.prefix { $0 != .json } }
     }
 
     package var name: String
-    package let kind: Kind
+    package var kind: Kind
     package var isRequired: Bool = false
-    var precision: Int64 = 0
-    var scale: Int64 = 0
+    package var precision: Int = 0
+    package var scale: Int = 0
     /// The fields of a struct, the element of a list, or the key and the value of a map.
     package var fields: [DeclaredColumn] = []
-    /// What a field of Avro says beside its type.
-    var aliases: [String] = []
+    /// Its other names, in a field of Avro or in the schemas of a table.
+    package var aliases: [String] = []
     var hasDefault: Bool = false
+
+    package init(
+        name: String, kind: Kind, isRequired: Bool = false, precision: Int = 0, scale: Int = 0,
+        fields: [DeclaredColumn] = [], aliases: [String] = []
+    ) {
+        self.name = name
+        self.kind = kind
+        self.isRequired = isRequired
+        self.precision = precision
+        self.scale = scale
+        self.fields = fields
+        self.aliases = aliases
+    }
 
     /// Its name, and those that it had in earlier versions.
     var names: [String] { [name] + aliases }
@@ -48,8 +66,17 @@ package struct DeclaredColumn: Equatable {
                     ? "; in plain JSON, the row and each object in it count as one more" : ""))
     }
 
-    /// Its type in a message.
-    var typeName: String { kind == .decimal ? "decimal(\(precision), \(scale))" : kind.rawValue }
+    /// Its type for people, such as `decimal(18,2)` or `list<string>`.
+    package var typeName: String {
+        switch kind {
+        case .decimal: "decimal(\(precision),\(scale))"
+        case .list, .map: "\(kind.rawValue)<\(fields.map(\.typeName).joined(separator: ", "))>"
+        case .struct, .union:
+            "\(kind.rawValue)<\(fields.map { "\($0.name) \($0.typeName)" }.joined(separator: ", "))>"
+        case .extra: "json"
+        default: kind.rawValue
+        }
+    }
 }
 
 extension DeclaredColumn {
@@ -66,10 +93,11 @@ extension DeclaredColumn {
         if let (other, _) = json.members?.first(where: { !known.contains($0.0) }) {
             throw invalid("has the member \(other.prefix(200)), which is not known")
         }
-        guard let kind = json["type"]?.string.flatMap(Kind.init) else {
+        guard let kind = json["type"]?.string.flatMap(Kind.init), Kind.declarable.contains(kind)
+        else {
             throw invalid(
                 "needs one of the types "
-                    + Kind.allCases.map(\.rawValue).joined(separator: ", "))
+                    + Kind.declarable.map(\.rawValue).joined(separator: ", "))
         }
         self.init(
             name: name, kind: kind == .variant ? .struct : kind,
@@ -91,8 +119,8 @@ extension DeclaredColumn {
             fields = Variant.fieldNames.map { DeclaredColumn(name: $0, kind: .binary) }
         }
         guard kind == .decimal else { return }
-        precision = json["precision"]?.integer ?? 0
-        scale = json["scale"]?.integer ?? 0
+        precision = Int(json["precision"]?.integer ?? 0)
+        scale = Int(json["scale"]?.integer ?? 0)
         guard 1...38 ~= precision, 0...precision ~= scale else {
             throw invalid("needs a precision from 1 to 38, and a scale that is not greater")
         }

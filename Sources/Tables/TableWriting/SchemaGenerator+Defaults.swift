@@ -40,7 +40,7 @@ extension SchemaGenerator {
         guard new.kind == .decimal else {
             return Double("\(unscaled)e-\(old.scale)").map(JSON.double)
         }
-        let zeros: String = String(repeating: "0", count: Int(max(new.scale - old.scale, 0)))
+        let zeros: String = String(repeating: "0", count: max(new.scale - old.scale, 0))
         guard let number = Int128("\(unscaled)\(zeros)") else { return nil }
         return .string(
             String(String.UnicodeScalarView(number.bigEndianBytes().map { Unicode.Scalar($0) })))

@@ -124,7 +124,7 @@ package enum SchemaGenerator: String, CaseIterable {
         }
         let digits: [(String, JSON)] =
             kind == .decimal
-            ? [("precision", .int(column.precision)), ("scale", .int(column.scale))] : []
+            ? [("precision", JSON(column.precision)), ("scale", JSON(column.scale))] : []
         return .object(
             [(self == .avro ? "logicalType" : "format", .string(annotation))] + digits + [
                 ("type", .string(type))
@@ -232,6 +232,7 @@ package enum SchemaGenerator: String, CaseIterable {
         // Readers ignore a format of JSON Schema that they do not know, such as email.
         return DeclaredColumn(
             name: name, kind: kind(annotation) ?? (self == .avro ? nil : kind(nil)) ?? .variant,
-            precision: schema["precision"]?.integer ?? 0, scale: schema["scale"]?.integer ?? 0)
+            precision: Int(schema["precision"]?.integer ?? 0),
+            scale: Int(schema["scale"]?.integer ?? 0))
     }
 }

@@ -1,6 +1,7 @@
 import Encoding
 import Syscalls
 import Testing
+import TableWriting
 
 @testable import TableFiles
 
@@ -27,7 +28,7 @@ struct FileLoadTests {
 
     /// The description of a table whose one column `v` has this type.
     private func table(_ type: String) throws -> JSON {
-        let column = try FileColumn("v", ofType: type).declaration.members ?? []
+        let column = try DeclaredColumn("v", ofType: type).declaration.members ?? []
         let kind = JSON.string(type == "int" ? "long" : String(type.prefix { $0 != "(" }))
         return .object([
             ("format", .string("avro")),

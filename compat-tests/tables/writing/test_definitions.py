@@ -81,7 +81,7 @@ def test_a_change_without_its_effect_is_refused_and_changes_nothing(api):
     Topic(api, "foreign", {"n": "int"})
     for name, changes, status, words in [
         ("fixed", {"modify": [column("n", "int")]}, 409, "cannot be used as int"), ("fixed", {"modify": [column("n", "float")]}, 409, "cannot be used as"),
-        ("fixed", {"modify": [column("price", "decimal", precision=5, scale=3)]}, 409, "decimal(5, 3)"),
+        ("fixed", {"modify": [column("price", "decimal", precision=5, scale=3)]}, 409, "decimal(5,3)"),
         ("fixed", {"modify": [column("price", "decimal", precision=9, scale=3)]}, 409, "fixed schema"),
         ("fixed", {"modify": [column("n", "long", required=True)]}, 409, "NOT NULL"), ("fixed", {"add": [column("m", "int", required=True)]}, 409, "NOT NULL"),
         ("fixed", {"modify": [column("id", "long")]}, 409, "primary key"), ("fixed", {"drop": ["id"]}, 409, "primary key"), ("fixed", {"drop": ["m"]}, 409, "no column m"),

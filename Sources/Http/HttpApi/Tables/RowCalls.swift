@@ -143,7 +143,7 @@ enum RowCalls {
                 try TableReader(of: call.parameters[0], RowQuery(), as: $0, for: call).forWriting()
             } ?? ValueSubject.completedTable(for: call)
         let writer: TableWriter = try TableWriter(
-            of: table, setting: columns, readCell: FileColumn.value(ofText:in:))
+            of: table, setting: columns, readCell: DeclaredColumn.value(ofText:in:))
         let isShown: Bool =
             call.broker.masks(of: call.parameters[0]).isEmpty && proposed == nil
             && !call.prefersMinimalAnswer

@@ -115,7 +115,7 @@ struct RowDelivery {
         defer { try? call.hold(heldBytes - call.heldBytes) }
         let table: any WritableTable = try ValueSubject.completedTable(for: call)
         let writer: TableWriter = try TableWriter(
-            of: table, setting: columns, readCell: FileColumn.value(ofText:in:))
+            of: table, setting: columns, readCell: DeclaredColumn.value(ofText:in:))
         let ends: [Offset] = try chosen.contains(where: writer.readsRow) ? table.stableEnds() : []
         let records: RecordList = try writer.records(
             for: chosen, in: call.request.body, currentBelow: ends)

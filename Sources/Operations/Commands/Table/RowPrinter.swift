@@ -4,6 +4,7 @@ import KafkaProtocol
 import SchemaCore
 import Syscalls
 import TableFiles
+import TableWriting
 
 /// Prints the rows of a table, straight from the JSON text of their pages.
 struct RowPrinter: ~Copyable {
@@ -28,7 +29,7 @@ struct RowPrinter: ~Copyable {
     /// So many rows are aligned together, under one heading.
     private static let blockRows: Int = 10_000
 
-    init(_ style: Style, _ columns: [FileColumn]) {
+    init(_ style: Style, _ columns: [DeclaredColumn]) {
         self.style = style
         jsonNames = Set(columns.filter(\.isJSON).map(\.name))
     }

@@ -2,6 +2,7 @@ import Administration
 internal import ArgumentParser
 internal import Encoding
 import TableFiles
+import TableWriting
 
 /// `strom table describe`.
 struct TableDescribe: ParsableCommand {

@@ -2,14 +2,16 @@ package import Encoding
 package import Fields
 import Parquet
 import SchemaCore
+package import TableWriting
 
 /// Turns what a file has into the JSON that POST /rows takes for the column.
-extension FileColumn {
+extension DeclaredColumn {
     /// Reads a text that a writer of rows has for a table's column, as a cell of a file; nil if it does not fit.
     ///
     /// No other cell tells the decimal mark, so a comma counts only where it can have one meaning.
     package static func value(ofText text: String, in column: Column) -> JSON? {
-        var own: FileColumn = FileColumn(name: column.name, kind: column.kind)
+        var own: DeclaredColumn = DeclaredColumn(
+            name: column.name, kind: Kind(described: column.kind.rawValue))
         if case .decimal(let precision, let scale) = column.field.type {
             (own.precision, own.scale) = (precision, scale)
         }
@@ -58,10 +60,10 @@ extension FileColumn {
                 guard fields[0].write(part: item, options, to: &json) else { return .misfit }
             }
             json.write("]")
-        case (.map, .object(let members)), (.record, .object(let members)):
+        case (.map, .object(let members)), (.struct, .object(let members)):
             json.write("{")
             for (index, (name, member)) in members.enumerated() {
-                let field: FileColumn? =
+                let field: DeclaredColumn? =
                     kind == .map ? fields[1] : Self.find(name, among: fields).map { fields[$0] }
                 guard field != nil || member.isNull || isOpen else { return .misfit }
                 if index > 0 { json.write(",") }
