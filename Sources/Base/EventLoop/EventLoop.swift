@@ -9,14 +9,22 @@ package import Syscalls
 /// sockets, fires the due timers, and finally runs the work that these have deferred. Mailboxes come first, so that a
 /// change which a client has seen on one connection is visible on every other (docs/internals/architecture.md,
 /// *Threads*). Timers come after the sockets, so that no session expires while its heartbeat waits to be read.
+///
+/// A turn often posts events to its own loop, as when an append wakes a follower's fetch. It reads them once more at its
+/// end, which saves a call of `epoll_wait` that would return at once.
 package final class EventLoop {
     /// The time at which the turn began; all code in the turn uses it as the current time.
     package private(set) var now = Instant.now()
     private var epoll: Epoll
     private var channels = ChannelTable()
-    private(set) var timers = Timers<() -> Void>()
+    private(set) var timers: Timers<Action> = Timers()
     private let waker: Waker
     private var isStopped = false
+
+    /// What a timer does; a bare closure would be wrapped in a new one on the heap when it enters a generic type.
+    struct Action {
+        let run: () -> Void
+    }
 
     /// If a timer is overdue by more than this, the loop assumes that the whole process was paused.
     private static let pauseMs: Int64 = 250
@@ -70,15 +78,15 @@ package final class EventLoop {
     }
 
     /// Runs `action` once, at `deadline` or soon after.
+    ///
+    /// It allocates nothing if the caller keeps `action` for all its timers.
     @discardableResult
-    package func schedule(
-        at deadline: Instant, _ action: @escaping () -> Void
-    ) -> Timers<() -> Void>.Token {
-        timers.add(action, at: deadline)
+    package func schedule(at deadline: Instant, _ action: @escaping () -> Void) -> TimerToken {
+        timers.add(Action(run: action), at: deadline)
     }
 
     /// Cancels a timer; it does nothing if the timer has fired.
-    package func cancel(_ timer: Timers<() -> Void>.Token) {
+    package func cancel(_ timer: TimerToken) {
         timers.cancel(timer)
     }
 
@@ -109,6 +117,10 @@ package final class EventLoop {
         serve(count)
         serveWhatCameInAPause(readEvents: readEvents)
         fireTimers()
+        atEnd()
+        guard !isStopped, hasEvents() else { return }
+        now = .now()
+        readEvents()
         atEnd()
     }
 
@@ -150,7 +162,7 @@ package final class EventLoop {
 
     private func fireTimers() {
         while let action = timers.takeDue(now: now) {
-            action()
+            action.run()
         }
     }
 }

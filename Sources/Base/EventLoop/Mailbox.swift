@@ -1,14 +1,15 @@
 internal import Synchronization
-package import Syscalls
+public import Syscalls
 
 /// A queue of events from other threads to one loop, in the order in which they were posted.
 ///
 /// Any thread may post; only the loop reads. An event posted while the loop is awake costs a lock
-/// and no system call.
-package final class Mailbox<Event: Sendable>: Sendable {
+/// and no system call. What handles events is inlinable, because it would otherwise look up their type each time.
+@usableFromInline package final class Mailbox<Event: Sendable>: Sendable {
     /// What wakes the loop that reads the events.
     package let waker: Waker
-    private let events = Lock<[Event]>([])
+    /// The queue, and the empty storage that replaces it when it is drained.
+    @usableFromInline let events: Lock<(posted: [Event], spare: [Event])> = Lock(([], []))
     /// Changed under the lock, and read without it: in most turns of a loop there is no event.
     private let hasEvents = Atomic(false)
 
@@ -23,16 +24,22 @@ package final class Mailbox<Event: Sendable>: Sendable {
     }
 
     /// Appends an event, and wakes the loop if it is asleep.
-    package func post(_ event: Event) {
+    @inlinable package func post(_ event: Event) {
         append(event)
-        waker.wake()
+        wake()
     }
 
-    private func append(_ event: Event) {
+    @inlinable func append(_ event: Event) {
         events.withLock { events in
-            events.append(event)
-            hasEvents.store(true, ordering: .sequentiallyConsistent)
+            events.posted.append(event)
+            note(hasEvents: true)
         }
+    }
+
+    @usableFromInline func wake() { waker.wake() }
+
+    @usableFromInline func note(hasEvents new: Bool) {
+        hasEvents.store(new, ordering: .sequentiallyConsistent)
     }
 
     /// Puts the same event into several mailboxes, and wakes the loops only then.
@@ -41,11 +48,11 @@ package final class Mailbox<Event: Sendable>: Sendable {
     /// a moment earlier.
     package static func post(_ event: Event, to mailboxes: [Mailbox]) {
         for mailbox in mailboxes { mailbox.append(event) }
-        for mailbox in mailboxes { mailbox.waker.wake() }
+        for mailbox in mailboxes { mailbox.wake() }
     }
 
     /// Whether no event is queued.
-    package var isEmpty: Bool {
+    @usableFromInline package var isEmpty: Bool {
         !hasEvents.load(ordering: .sequentiallyConsistent)
     }
 
@@ -58,23 +65,31 @@ package final class Mailbox<Event: Sendable>: Sendable {
     }
 
     /// Removes and returns all queued events.
-    package func drain() -> [Event] {
+    @inlinable package func drain() -> [Event] {
         guard !isEmpty else { return [] }
         return events.withLock { events in
-            hasEvents.store(false, ordering: .sequentiallyConsistent)
-            let taken = events
-            events = []
-            return taken
+            note(hasEvents: false)
+            return exchange(&events.posted, with: exchange(&events.spare, with: []))
         }
+    }
+
+    /// Removes all queued events and reads each; their storage is used again, so that posting allocates nothing.
+    @inlinable package func drain(_ read: (Event) -> Void) {
+        var taken: [Event] = drain()
+        for event in taken { read(event) }
+        // The storage of a burst is freed.
+        guard !taken.isEmpty, taken.capacity <= 1024 else { return }
+        taken.removeAll(keepingCapacity: true)
+        events.withLock { [taken] in $0.spare = taken }
     }
 }
 
 extension Mailbox: Hashable {
-    package static func == (left: Mailbox, right: Mailbox) -> Bool {
+    @usableFromInline package static func == (left: Mailbox, right: Mailbox) -> Bool {
         left === right
     }
 
-    package func hash(into hasher: inout Hasher) {
+    @usableFromInline package func hash(into hasher: inout Hasher) {
         hasher.combine(ObjectIdentifier(self))
     }
 }

@@ -1,15 +1,18 @@
 package import Syscalls
 
+/// Names one entry of ``Timers``; it goes stale when the entry was taken or cancelled.
+package struct TimerToken: Hashable, Sendable {
+    fileprivate let slot: Int32
+    fileprivate let generation: Int32
+}
+
 /// A priority queue of keys by deadline.
 ///
 /// It is a binary heap that tracks the position of each entry, so that cancelling removes the entry at once. A Produce
 /// request that is answered in a millisecond therefore does not leave its timeout in the heap for thirty seconds.
 package struct Timers<Key>: ~Copyable {
-    /// Names one entry; it goes stale when the entry was taken or cancelled.
-    package struct Token: Hashable, Sendable {
-        fileprivate let slot: Int32
-        fileprivate let generation: Int32
-    }
+    /// Names one entry.
+    package typealias Token = TimerToken
 
     private struct Entry {
         var deadline: Instant

@@ -71,6 +71,23 @@ private final class Witness: Channel {
         loop.remove(token, descriptor: server.socket.descriptor.rawValue)
     }
 
+    @Test func `a turn reads the events that it has caused, but only once`() throws {
+        let mailbox = try Mailbox<Int>()
+        let loop = try EventLoop(wokenBy: mailbox.waker)
+        var order: [String] = []
+        mailbox.post(1)
+        loop.turn(
+            hasEvents: { !mailbox.isEmpty },
+            readEvents: {
+                mailbox.drain { number in
+                    order.append("event \(number)")
+                    mailbox.post(number + 1)
+                }
+            }, atEnd: { order.append("end") })
+        #expect(order == ["event 1", "end", "event 2", "end"])
+        #expect(mailbox.drain() == [3])
+    }
+
     @Test func `after a pause sockets are read before overdue timers fire`() throws {
         let mailbox = try Mailbox<Int>()
         let loop = try EventLoop(wokenBy: mailbox.waker)

@@ -11,6 +11,34 @@ import Testing
         #expect(mailbox.isEmpty)
     }
 
+    @Test(arguments: [(burst: 100, isKept: true), (burst: 5000, isKept: false)])
+    func `the storage of events that were read is used again, unless it is large`(
+        burst: Int, isKept: Bool
+    ) throws {
+        let mailbox = try Mailbox<Int>()
+        var read: [Int] = []
+        for number in 0..<burst { mailbox.post(number) }
+        mailbox.drain { read.append($0) }
+        mailbox.post(burst)
+        mailbox.drain { read.append($0) }
+        #expect(read == Array(0...burst))
+        mailbox.post(0)
+        #expect((mailbox.drain().capacity >= burst) == isKept)
+    }
+
+    @Test func `an event that was read is released`() throws {
+        final class Letter: Sendable {}
+        let mailbox = try Mailbox<Letter>()
+        weak var posted: Letter?
+        do {
+            let letter = Letter()
+            posted = letter
+            mailbox.post(letter)
+        }
+        mailbox.drain { _ in }
+        #expect(posted == nil)
+    }
+
     @Test func `an event to several lies in the mailbox of each`() throws {
         let mailboxes = try [Mailbox<Int>(), Mailbox<Int>()]
         Mailbox.post(7, to: mailboxes)
@@ -36,7 +64,7 @@ import Testing
         loop.run(
             hasEvents: { !mailbox.isEmpty },
             readEvents: {
-                for event in mailbox.drain() {
+                mailbox.drain { event in
                     sum += event
                     count += 1
                 }
