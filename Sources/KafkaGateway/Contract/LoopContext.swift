@@ -65,6 +65,7 @@ package final class LoopContext {
     private var appended: [Replica] = []
     /// The bytes of those appends.
     private var appendedBytes = 0
+    var fetchArrays: FetchArrays = FetchArrays()
     /// SCRAM credentials that this loop has made.
     var derivedCredentials = SaslDerivedCredentials()
     let security: SecurityHooks

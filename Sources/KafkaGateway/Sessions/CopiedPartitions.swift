@@ -2,6 +2,7 @@ import ClusterMetadata
 import ClusterReplication
 import Configuration
 import EventLoop
+import KafkaMessages
 import KafkaProtocol
 import Syscalls
 
@@ -12,8 +13,12 @@ import Syscalls
 final class CopiedPartitions {
     /// The number of the next request.
     private(set) var epoch: Int32 = 0
+    /// What a fetch that waits is woken by: the session itself, for all its partitions.
+    private(set) lazy var watched: [ObjectIdentifier] = [ObjectIdentifier(self)]
     private var partitions: [Copied] = []
     private var places: [PartitionID: Int] = [:]
+    /// The place behind that of the partition which was named last.
+    private var nextNamed: Int = 0
 
     // What each fetch reads is kept in separate arrays, indexed by the partition's position.
 
@@ -59,48 +64,45 @@ final class CopiedPartitions {
 
     // MARK: Requests
 
-    /// Takes over which partitions a request names, and which it names no more.
-    ///
-    /// `replicas` has the replica of each one that is named, or nil if this broker does not lead it. `starts` has the
-    /// follower's log start offsets.
-    func change(
-        _ named: [FetchTarget], ledAs replicas: [Replica?], from starts: some Sequence<Int64>,
-        without forgotten: [(RequestedTopic, Int32)]
-    ) {
-        for (topic, partition) in forgotten {
-            remove(PartitionID(topic: topic, partition: partition))
-        }
-        if !forgotten.isEmpty {
-            // Partitions have other places now.
-            unwatched = Array(partitions.indices)
-            unsent = partitions.indices.filter { partitions[$0].unsent != nil }
-        }
-        var next: Int = 0
-        for ((target, replica), start) in zip(zip(named, replicas), starts) {
-            let id = PartitionID(topic: target.topic, partition: target.partition)
-            var copied = Copied(target: target, replica: replica)
-            if start >= 0 { copied.start = Offset(rawValue: start) }
-            let change = replica?.changeCount ?? ChangeCount()
-            if !outside.isEmpty { outside.remove(id) }
-            if let place = place(of: id, near: next) {
-                next = place + 1
-                // A follower that cannot take a start must not be answered at once again and again.
-                copied.start = partitions[place].start ?? copied.start
-                partitions[place] = copied
-                changes[place] = change
-                seen[place] = -1
-            } else {
-                places[id] = partitions.count
-                partitions.append(copied)
-                changes.append(change)
-                seen.append(-1)
+    /// Begins a request with the partitions that it names no more.
+    func beginRequest(forgetting topics: [FetchRequest.ForgottenTopicsData]) {
+        nextNamed = 0
+        guard !topics.isEmpty else { return }
+        for topic in topics {
+            for partition in topic.partitions {
+                remove(PartitionID(topic: .id(topic.topicId), partition: partition))
             }
+        }
+        // Partitions have other places now.
+        unwatched = Array(partitions.indices)
+        unsent = partitions.indices.filter { partitions[$0].unsent != nil }
+    }
+
+    /// Takes over a partition that the request names; `replica` is nil if this broker does not lead it.
+    func set(_ target: FetchTarget, ledAs replica: Replica?) {
+        let id = PartitionID(topic: target.topic, partition: target.partition)
+        var copied = Copied(target: target, replica: replica)
+        if target.logStartOffset >= .zero { copied.start = target.logStartOffset }
+        let change = replica?.changeCount ?? ChangeCount()
+        if !outside.isEmpty { outside.remove(id) }
+        if let place = place(of: id) {
+            nextNamed = place + 1
+            // A follower that cannot take a start must not be answered at once again and again.
+            copied.start = partitions[place].start ?? copied.start
+            partitions[place] = copied
+            changes[place] = change
+            seen[place] = -1
+        } else {
+            places[id] = partitions.count
+            partitions.append(copied)
+            changes.append(change)
+            seen.append(-1)
         }
     }
 
     /// A follower names its partitions in the same order each time, so a busy one's are found without hashing.
-    private func place(of id: PartitionID, near start: Int) -> Int? {
-        partitions.indices[start...].prefix(8).first {
+    private func place(of id: PartitionID) -> Int? {
+        (nextNamed..<min(nextNamed + 8, partitions.count)).first {
             partitions[$0].target.partition == id.partition
                 && partitions[$0].target.topic == id.topic
         } ?? places[id]
@@ -133,58 +135,64 @@ final class CopiedPartitions {
     /// A busy follower sends thousands of requests a second, and may have as many idle partitions.
     private static let idleIntervalMs: Int64 = 100
 
-    /// Notes that a request is answered.
-    func endRequest() { epoch = epoch == .max ? 1 : epoch + 1 }
+    /// Completes the answer to a request with the unsent changes of partitions without records.
+    func endRequest(_ limits: FetchReading.Limits, into answer: inout FetchAnswer) {
+        for place in unsent {
+            guard let part = partitions[place].unsent.take() else { continue }
+            answer.add(part, of: partitions[place].target, limits)
+        }
+        unsent.removeAll(keepingCapacity: true)
+        epoch = epoch == .max ? 1 : epoch + 1
+    }
 
     // MARK: Reading
 
-    /// What is to be sent to the follower, and whether it is worth an answer now.
-    struct Reading {
-        var parts: [(target: FetchTarget, part: FetchReading.Part)] = []
-        var byteCount = 0
-        var isUrgent = false
-    }
-
-    /// Reads the partitions that have changed.
-    func read(_ limits: FetchReading.Limits, in loop: LoopContext) -> Reading {
-        let changed = takeChanged()
+    /// Reads the partitions that have changed, and adds those to `answer` that have records, an error or a diverging epoch.
+    ///
+    /// - Returns: the bytes of the records, and whether the answer is due even without any. If it adds a partition, one
+    ///   of the two says so.
+    func read(_ limits: FetchReading.Limits, into answer: inout FetchAnswer, in loop: LoopContext)
+        -> (byteCount: Int, isUrgent: Bool)
+    {
         var limits = limits
         limits.catchUpBytes = takeCatchUpBytes(in: loop)
-        let reading = FetchReading(changed.map { partitions[$0].target }, limits, in: loop)
-        var result = Reading(byteCount: reading.byteCount, isUrgent: reading.isUrgent)
-        result.parts.reserveCapacity(reading.byteCount > 0 ? changed.count : 0)
-        for (place, var part) in zip(changed, reading.parts) {
+        var reading: FetchReading = FetchReading(in: loop)
+        var isUrgent: Bool = false
+        forEachChanged { place in
+            var part: FetchReading.Part = reading.read(partitions[place].target, limits, in: loop)
             if part.error == .none, part.replica !== partitions[place].replica {
                 // The replica came after the partition was named, so nobody watches it: the follower names it again.
                 part = FetchReading.Part(error: .notLeaderOrFollower)
-                result.isUrgent = true
+                isUrgent = true
             }
-            // What did not fit is read again.
-            if part.result.hasMore || part.isPostponed { seen[place] = -1 }
             // Those that share a small allowance must take turns in any case.
             if part.byteCount > 0, part.isCatchingUp || reading.catchUpCount == 0 {
                 first = place + 1
             }
-            let target = partitions[place].target
-            let isNews =
-                part.result.highWatermark > target.highWatermark
-                || part.result.logStartOffset > partitions[place].start
-                    ?? part.result.logStartOffset
-            partitions[place].start = part.result.logStartOffset
-            let isTold =
+            let isTold: Bool =
                 part.byteCount > 0 || part.error != .none || part.result.divergingEpoch != nil
-            let isIdle = !isTold && !part.result.hasMore && !part.isPostponed
-            let mustFetch = note(isIdle ? part.result.standing : .member, of: target)
-            result.isUrgent = result.isUrgent || isNews || mustFetch
-            if isTold {
-                partitions[place].unsent = nil
-                result.parts.append((target, part))
-            } else {
-                partitions[place].unsent = part
-                unsent.append(place)
-            }
+            if note(part, at: place, isTold: isTold) { isUrgent = true }
+            if isTold { answer.add(part, of: partitions[place].target, limits) }
         }
-        return result
+        return (reading.byteCount, isUrgent || reading.isUrgent)
+    }
+
+    /// Notes what was read of a partition, and whether the answer has it already.
+    ///
+    /// - Returns: whether the follower needs an answer now, even without records.
+    private func note(_ part: FetchReading.Part, at place: Int, isTold: Bool) -> Bool {
+        // What did not fit is read again.
+        let isPartial: Bool = part.result.hasMore || part.isPostponed
+        if isPartial { seen[place] = -1 }
+        let target = partitions[place].target
+        let isNews =
+            part.result.highWatermark > target.highWatermark
+            || part.result.logStartOffset > partitions[place].start ?? part.result.logStartOffset
+        partitions[place].start = part.result.logStartOffset
+        partitions[place].unsent = isTold ? nil : part
+        if !isTold { unsent.append(place) }
+        let mustFetch = note(isTold || isPartial ? .member : part.result.standing, of: target)
+        return isNews || mustFetch
     }
 
     /// Notes whether later requests count as fetches of a partition.
@@ -210,33 +218,23 @@ final class CopiedPartitions {
     /// A follower that is far away takes few turns, and must not be slower for that: 30 MB/s.
     private static let minBytesPerMs = 30_000
 
-    private func takeChanged() -> [Int] {
-        var changed: [Int] = []
-        let start = min(first, seen.count)
-        takeChanged(in: start..<seen.count, into: &changed)
-        takeChanged(in: 0..<start, into: &changed)
-        unwatched += changed
-        // The fetches of a busy follower never wait.
-        if unwatched.count > 2 * seen.count { unwatched = Array(seen.indices) }
-        return changed
-    }
-
-    private func takeChanged(in places: Range<Int>, into changed: inout [Int]) {
-        var rest = places
-        while let place = ChangeCount.firstChanged(of: changes, since: seen, in: rest) {
-            seen[place] = changes[place].value
-            changed.append(place)
-            rest = place + 1..<places.upperBound
+    /// Shows the places of the partitions that have changed, from ``first`` on, and counts them as seen.
+    private func forEachChanged(_ body: (Int) -> Void) {
+        func visit(_ places: Range<Int>) {
+            var rest: Range<Int> = places
+            while let place = ChangeCount.firstChanged(of: changes, since: seen, in: rest) {
+                seen[place] = changes[place].value
+                unwatched.append(place)
+                body(place)
+                rest = place + 1..<places.upperBound
+            }
         }
-    }
-
-    /// Takes the unsent changes of partitions without records.
-    func takeUnsent() -> [(target: FetchTarget, part: FetchReading.Part)] {
-        defer { unsent.removeAll(keepingCapacity: true) }
-        return unsent.compactMap { place in
-            guard let part = partitions[place].unsent else { return nil }
-            partitions[place].unsent = nil
-            return (partitions[place].target, part)
+        let start: Int = min(first, seen.count)
+        visit(start..<seen.count)
+        visit(0..<start)
+        // The fetches of a busy follower never wait.
+        if unwatched.count > 2 * seen.count {
+            unwatched.replaceSubrange(unwatched.indices, with: seen.indices)
         }
     }
 
@@ -259,17 +257,19 @@ final class CopiedPartitions {
 }
 
 extension LoopContext {
-    /// The replica of each partition that this broker leads; neighbours share the search for their topic.
-    func replicas(of targets: [FetchTarget]) -> [Replica?] {
+    /// Shows each partition with its replica, or nil if this broker does not lead it.
+    ///
+    /// Neighbours share the search for their topic.
+    func forEachReplica(of targets: [FetchTarget], _ body: (FetchTarget, Replica?) -> Void) {
         var topic: TopicImage?
-        return targets.indices.map { index in
+        for index in targets.indices {
             if index == 0 || targets[index - 1].topic != targets[index].topic {
                 topic = try? find(targets[index].topic).get()
             }
-            guard case .here(let replica) = route(topic, targets[index].partition) else {
-                return nil
+            switch route(topic, targets[index].partition) {
+            case .here(let replica): body(targets[index], replica)
+            case .refused: body(targets[index], nil)
             }
-            return replica
         }
     }
 }

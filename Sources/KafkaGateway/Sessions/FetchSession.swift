@@ -30,20 +30,25 @@ final class FetchSession: Sendable {
     var size: Size { state.withLock { $0.size } }
 
     /// The topic of each partition.
-    var topics: [RequestedTopic] { state.withLock { $0.ordered().map(\.topic) } }
+    var topics: [RequestedTopic] {
+        var targets: [FetchTarget] = []
+        state.withLock { $0.list(into: &targets) }
+        return targets.map(\.topic)
+    }
 
     /// What a request of the session is about.
     enum Step {
         case refused(ErrorCode)
         /// No partition is left: the session is over.
         case emptied
-        /// All its partitions, in the order of service.
-        case targets([FetchTarget], Size)
+        case advanced(Size)
     }
 
-    /// Takes the next request: its changes first, then all partitions are read.
+    /// Takes the next request, whose changes `targets` has.
+    ///
+    /// If the session advances, `targets` has all its partitions afterwards, in the order of service.
     func advance(
-        epoch: Int32, namesTopicsByID: Bool, changed: [FetchTarget],
+        epoch: Int32, namesTopicsByID: Bool, targets: inout [FetchTarget],
         forgotten: [(topic: RequestedTopic, partition: Int32)]
     ) -> Step {
         state.withLock { state in
@@ -51,29 +56,29 @@ final class FetchSession: Sendable {
             guard namesTopicsByID == self.namesTopicsByID else {
                 return .refused(.fetchSessionTopicIdError)
             }
-            for target in changed { state.set(target) }
+            for target in targets { state.set(target) }
             for (topic, partition) in forgotten { state.remove(topic, partition) }
             guard !state.places.isEmpty else { return .emptied }
             state.epoch = Self.epoch(after: epoch)
-            return .targets(state.ordered(), state.size)
+            state.list(into: &targets)
+            return .advanced(state.size)
         }
     }
 
-    /// Notes what the request of `epoch` is answered, and says which partitions have news.
+    /// Notes what the request of `epoch` is answered, and marks the partitions that have news.
     ///
     /// A partition that gave records goes to the end of the line, so that all take turns.
     ///
-    /// - Returns: whether each of `targets` has news; nil where another request has come since.
-    func conclude(
-        epoch: Int32, _ targets: [FetchTarget], _ outcomes: [FetchOutcome]
-    ) -> [Bool]? {
-        state.withLock { state -> [Bool]? in
-            guard state.epoch == Self.epoch(after: epoch) else { return nil }
-            return zip(targets, outcomes).map { target, outcome in
-                let isNews = state.tell(outcome, at: target)
-                if outcome.byteCount > 0 { state.moveToEnd(target) }
-                return isNews
+    /// - Returns: false where another request has come since.
+    func conclude(epoch: Int32, _ targets: [FetchTarget], _ outcomes: inout [FetchOutcome]) -> Bool
+    {
+        state.withLock { state in
+            guard state.epoch == Self.epoch(after: epoch) else { return false }
+            for position in targets.indices {
+                outcomes[position].isNews = state.tell(outcomes[position], at: targets[position])
+                if outcomes[position].byteCount > 0 { state.moveToEnd(targets[position]) }
             }
+            return true
         }
     }
 
@@ -169,9 +174,9 @@ extension FetchSession.State {
         free.append(place)
     }
 
-    /// All partitions, each with its place.
-    func ordered() -> [FetchTarget] {
-        var targets: [FetchTarget] = []
+    /// Replaces `targets` with all partitions, each with its place.
+    func list(into targets: inout [FetchTarget]) {
+        targets.removeAll(keepingCapacity: true)
         targets.reserveCapacity(places.count)
         var place = entries[0].next
         while place != 0 {
@@ -181,7 +186,6 @@ extension FetchSession.State {
             }
             place = entries[place].next
         }
-        return targets
     }
 
     /// Records a partition's outcome, and returns whether the response must include it.

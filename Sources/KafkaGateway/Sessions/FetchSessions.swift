@@ -1,6 +1,6 @@
 package import Configuration
 package import KafkaProtocol
-package import Syscalls
+import Syscalls
 package import Telemetry
 
 /// The fetch sessions of a broker, open to all its connections (KIP-227).
@@ -33,24 +33,18 @@ package final class FetchSessions: Sendable {
     /// How many sessions there are.
     package var count: Int { table.withLock { $0.count } }
 
-    /// The result of applying a Fetch request to its session: an error, or the partitions to read.
-    package enum Opening {
+    /// The result of applying a Fetch request to its session: an error, or a fetch to read.
+    enum Opening {
         case refused(ErrorCode)
         case begun(FetchStep)
     }
 
     /// A fetch that may be read and answered.
-    package struct FetchStep: Sendable {
-        /// The partitions, in the order in which they are read.
-        package let targets: [FetchTarget]
-        fileprivate let kind: Kind
-
-        fileprivate enum Kind: Sendable {
-            case sessionless
-            /// The answer opens a session, if there is room.
-            case first(namesTopicsByID: Bool, isPrivileged: Bool)
-            case later(FetchSession, epoch: Int32)
-        }
+    enum FetchStep: Sendable {
+        case sessionless
+        /// The answer opens a session, if there is room.
+        case first(namesTopicsByID: Bool, isPrivileged: Bool)
+        case later(FetchSession, epoch: Int32)
     }
 
     /// The session's part of a response: an error, or the session id and which partitions to include.
@@ -58,8 +52,8 @@ package final class FetchSessions: Sendable {
         case refused(ErrorCode)
         /// The response has all partitions.
         case whole(sessionID: Int32)
-        /// The response has only the partitions that have changed.
-        case news(sessionID: Int32, [Bool])
+        /// The response has only the partitions whose outcomes are marked as news.
+        case news(sessionID: Int32)
     }
 
     /// The session fields of a Fetch request.
@@ -83,66 +77,67 @@ package final class FetchSessions: Sendable {
 
 extension FetchSessions {
     /// Begins a fetch that is sessionless, full or incremental (FS-1 … FS-6).
-    package func open(_ claim: Claim, targets: [FetchTarget], now: Instant) -> Opening {
+    ///
+    /// `targets` has the partitions that the request names, and afterwards those to read, in their order.
+    func open(_ claim: Claim, targets: inout [FetchTarget], now: Instant) -> Opening {
         guard claim.epoch > 0 else {
             if claim.id != 0 { close(claim.id) }
-            guard claim.epoch == 0 else {
-                return .begun(FetchStep(targets: targets, kind: .sessionless))
-            }
-            let kind = FetchStep.Kind.first(
-                namesTopicsByID: claim.namesTopicsByID, isPrivileged: claim.isPrivileged)
-            return .begun(FetchStep(targets: targets, kind: kind))
+            guard claim.epoch == 0 else { return .begun(.sessionless) }
+            return .begun(
+                .first(namesTopicsByID: claim.namesTopicsByID, isPrivileged: claim.isPrivileged))
         }
         guard let session = table.withLock({ $0[claim.id] }) else {
             return .refused(.fetchSessionIdNotFound)
         }
         let step = session.advance(
-            epoch: claim.epoch, namesTopicsByID: claim.namesTopicsByID, changed: targets,
+            epoch: claim.epoch, namesTopicsByID: claim.namesTopicsByID, targets: &targets,
             forgotten: claim.forgotten)
         switch step {
         case .refused(let error): return .refused(error)
         case .emptied:
             close(claim.id)
-            return .begun(FetchStep(targets: targets, kind: .sessionless))
-        case .targets(let all, let size):
+            return .begun(.sessionless)
+        case .advanced(let size):
             guard table.withLock({ $0.touch(claim.id, size: size, now: now) }) else {
                 return .refused(.fetchSessionIdNotFound)
             }
-            return .begun(FetchStep(targets: all, kind: .later(session, epoch: claim.epoch)))
+            return .begun(.later(session, epoch: claim.epoch))
         }
     }
 
     /// Records the results of the reads in the session, creating it for a full fetch, and selects the
     /// partitions to send.
-    package func conclude(
-        _ step: FetchStep, _ outcomes: @autoclosure () -> [FetchOutcome], now: Instant
+    ///
+    /// `outcomes` has one entry for each of `targets`; a sessionless fetch needs none.
+    func conclude(
+        _ step: FetchStep, _ targets: [FetchTarget], _ outcomes: inout [FetchOutcome], now: Instant
     ) -> Conclusion {
-        switch step.kind {
+        switch step {
         case .sessionless: return .whole(sessionID: 0)
         case .first(let namesTopicsByID, let isPrivileged):
-            let size = FetchSession.Size(step.targets)
+            let size = FetchSession.Size(targets)
             let id = table.withLock {
                 $0.makeRoom(for: size, isPrivileged: isPrivileged, now: now)
             }
             guard let id else { return .whole(sessionID: 0) }
             let session = FetchSession(
-                id: id, namesTopicsByID: namesTopicsByID, targets: step.targets,
-                outcomes: outcomes())
+                id: id, namesTopicsByID: namesTopicsByID, targets: targets,
+                outcomes: outcomes)
             let isKept = table.withLock {
                 $0.add(session, isPrivileged: isPrivileged, now: now)
             }
             return .whole(sessionID: isKept ? id : 0)
         case .later(let session, let epoch):
-            guard let news = session.conclude(epoch: epoch, step.targets, outcomes()) else {
+            guard session.conclude(epoch: epoch, targets, &outcomes) else {
                 return .refused(.invalidFetchSessionEpoch)
             }
-            return .news(sessionID: session.id, news)
+            return .news(sessionID: session.id)
         }
     }
 
     /// Concludes a throttled fetch, which gets no records; its session is unchanged, and no new one is created.
-    package func putOff(_ step: FetchStep) -> Conclusion {
-        guard case .later(let session, let epoch) = step.kind else { return .whole(sessionID: 0) }
+    func putOff(_ step: FetchStep) -> Conclusion {
+        guard case .later(let session, let epoch) = step else { return .whole(sessionID: 0) }
         return session.isLast(epoch: epoch)
             ? .whole(sessionID: session.id) : .refused(.invalidFetchSessionEpoch)
     }

@@ -12,6 +12,8 @@ package struct FetchTarget: Sendable, Equatable {
     package var maxBytes: Int32
     /// The high watermark that a follower knows, if it wants to be told of a higher one at once (KIP-1166).
     package var highWatermark = Offset(rawValue: .max)
+    /// Where a follower's own log starts; negative if it does not tell.
+    package var logStartOffset: Offset = .none
     /// Where its session keeps it; -1 for none.
     var place = -1
 }
@@ -23,6 +25,8 @@ package struct FetchOutcome: Sendable, Equatable {
     package var byteCount = 0
     /// Whether the client must act on it, so that every response has it.
     package var needsAction: Bool = false
+    /// Whether the response has the partition; its session clears it if the client knows all this.
+    package var isNews: Bool = true
 
     package init() {}
 }

@@ -14,9 +14,11 @@ import Telemetry
 /// A partition has a *slot*, which never changes, and a *position* in the current fetch. Clients rotate their lists,
 /// so each slot remembers which one followed it, and is found without hashing. The object belongs to one loop.
 final class FetchedPartitions {
+    /// What the current fetch asks, by position.
+    private(set) var targets: [FetchTarget]
     /// The replicas by slot; complete once all partitions were read without an error.
     private(set) var watched: [ObjectIdentifier]
-    /// The positions that the last ``read(_:_:in:)`` has read, in ascending order; all others are idle.
+    /// The positions that the last ``read(_:in:)`` has read, in ascending order; all others are idle.
     private(set) var readPositions: [Int] = []
     private let keys: [FetchSession.Key]
     private lazy var slotsByKey: [FetchSession.Key: Int] = Dictionary(
@@ -32,7 +34,7 @@ final class FetchedPartitions {
     private let ledger: MemoryLedger
 
     /// About what a partition takes here, beside its topic's name.
-    private static let partitionByteCount: Int = 208
+    private static let partitionByteCount: Int = 280
     /// The count of a partition without a replica.
     private static let noUses: ChangeCount = ChangeCount()
 
@@ -97,6 +99,8 @@ final class FetchedPartitions {
     /// Takes the partitions of a fetch that names each once, and enters their memory in the ledger.
     init(_ targets: [FetchTarget], _ ledger: MemoryLedger) {
         let count: Int = targets.count
+        // A copy, because the caller's array is the loop's, and may have far more room.
+        self.targets = targets.map { $0 }
         keys = targets.map { FetchSession.Key(topic: $0.topic, partition: $0.partition) }
         slots = targets.indices.map {
             Slot(question: Question(targets[$0]), position: $0, next: ($0 + 1) % count)
@@ -129,6 +133,7 @@ extension FetchedPartitions {
             else { return false }
             if position > 0 { slots[slotsByPosition[position - 1]].next = slot }
             slotsByPosition[position] = slot
+            self.targets[position] = targets[position]
             slots[slot].fetchCount = fetchCount
             slots[slot].position = position
             let question: Question = Question(targets[position])
@@ -154,10 +159,10 @@ extension FetchedPartitions {
 // MARK: - Reading
 
 extension FetchedPartitions {
-    /// Reads the partitions that are not idle; the parts of the result belong to ``readPositions``.
-    func read(_ targets: [FetchTarget], _ limits: FetchReading.Limits, in loop: LoopContext)
-        -> FetchReading
-    {
+    /// Reads the partitions that are not idle.
+    ///
+    /// The parts of the result belong to ``readPositions``, and the caller gives their array back to the loop.
+    func read(_ limits: FetchReading.Limits, in loop: LoopContext) -> FetchReading {
         let current: Conditions = Conditions(limits, in: loop)
         if current != conditions {
             conditions = current
@@ -170,17 +175,15 @@ extension FetchedPartitions {
             rest = slot + 1..<rest.upperBound
         }
         readPositions.sort()
-        let reading: FetchReading = FetchReading(readTargets(of: targets), limits, in: loop)
-        let parts: [FetchReading.Part] = reading.parts
-        for index in parts.indices {
-            note(parts.span[index], in: slotsByPosition[readPositions[index]], limits)
+        var reading: FetchReading = FetchReading(in: loop)
+        reading.parts = loop.fetchArrays.parts.take()
+        reading.parts.reserveCapacity(readPositions.count)
+        for position in readPositions {
+            let part: FetchReading.Part = reading.read(targets[position], limits, in: loop)
+            note(part, in: slotsByPosition[position], limits)
+            reading.parts.append(part)
         }
         return reading
-    }
-
-    /// The targets at ``readPositions``.
-    func readTargets(of targets: [FetchTarget]) -> [FetchTarget] {
-        readPositions.count == targets.count ? targets : readPositions.map { targets[$0] }
     }
 
     /// What the last reading of a partition has found.
@@ -238,7 +241,7 @@ extension FetchedPartitions {
     ///
     /// - Returns: nil where the fetch must read again.
     func countNewBytes(
-        in slot: Int, of targets: [FetchTarget], _ limits: FetchReading.Limits, in loop: LoopContext
+        in slot: Int, _ limits: FetchReading.Limits, in loop: LoopContext
     ) -> Int? {
         let before: Slot = slots[slot]
         idleAt[slot] = -1
@@ -247,8 +250,8 @@ extension FetchedPartitions {
             slots[slot].progress = progress
             return progress - before.progress
         }
-        let reading: FetchReading = FetchReading([targets[before.position]], limits, in: loop)
-        note(reading.parts[0], in: slot, limits)
+        var reading: FetchReading = FetchReading(in: loop)
+        note(reading.read(targets[before.position], limits, in: loop), in: slot, limits)
         guard !reading.isUrgent, watch(slot, limits, in: loop) else { return nil }
         return reading.byteCount - before.byteCount
     }

@@ -71,13 +71,14 @@ import Testing
     @Test func `after the largest epoch comes 1`() throws {
         let session = FetchSession(
             id: 1, namesTopicsByID: false, targets: [target(0)], outcomes: [FetchOutcome()])
+        var named: [FetchTarget] = []
         for epoch: Int32 in [1, 2] {
             _ = session.advance(
-                epoch: epoch, namesTopicsByID: false, changed: [], forgotten: [])
+                epoch: epoch, namesTopicsByID: false, targets: &named, forgotten: [])
         }
         guard
             case .refused(.invalidFetchSessionEpoch) = session.advance(
-                epoch: 1, namesTopicsByID: false, changed: [], forgotten: [])
+                epoch: 1, namesTopicsByID: false, targets: &named, forgotten: [])
         else { return #expect(Bool(false), "an old epoch was taken") }
     }
 
@@ -98,8 +99,11 @@ import Testing
         let id = try open([target(0)])
         let first = try begin(id, 1, [])
         _ = try begin(id, 2, [])
-        let outcomes = first.targets.map { _ in FetchOutcome() }
-        guard case .refused(let error) = sessions.conclude(first, outcomes, now: start) else {
+        var outcomes = first.targets.map { _ in FetchOutcome() }
+        guard
+            case .refused(let error) = sessions.conclude(
+                first.step, first.targets, &outcomes, now: start)
+        else {
             return #expect(Bool(false), "it was not refused")
         }
         #expect(error == .invalidFetchSessionEpoch)
@@ -195,8 +199,9 @@ import Testing
         let session = FetchSession(
             id: 1, namesTopicsByID: false, targets: [self.target(0), target(short)],
             outcomes: [FetchOutcome(), FetchOutcome()])
+        var named: [FetchTarget] = []
         _ = session.advance(
-            epoch: 1, namesTopicsByID: false, changed: [],
+            epoch: 1, namesTopicsByID: false, targets: &named,
             forgotten: [(target(long).topic, 0)])
         #expect(session.size.partitions == 1)
         #expect(session.size.byteCount == FetchSession.Size.partitionByteCount)
@@ -230,11 +235,12 @@ extension FetchSessionsTests {
     func begin(
         _ id: Int32, _ epoch: Int32, _ targets: [FetchTarget], forgotten: [Int32] = [],
         now: Instant? = nil
-    ) throws -> FetchSessions.FetchStep {
+    ) throws -> (step: FetchSessions.FetchStep, targets: [FetchTarget]) {
+        var targets = targets
         let opening = sessions.open(
-            claim(id, epoch, forgotten: forgotten), targets: targets, now: now ?? start)
+            claim(id, epoch, forgotten: forgotten), targets: &targets, now: now ?? start)
         guard case .begun(let step) = opening else { throw Refused() }
-        return step
+        return (step, targets)
     }
 
     struct Refused: Error {}
@@ -242,8 +248,9 @@ extension FetchSessionsTests {
     func refusal(
         _ id: Int32, _ epoch: Int32, _ targets: [FetchTarget] = [], namesTopicsByID: Bool = false
     ) -> ErrorCode? {
+        var targets = targets
         let opening = sessions.open(
-            claim(id, epoch, namesTopicsByID: namesTopicsByID), targets: targets, now: start)
+            claim(id, epoch, namesTopicsByID: namesTopicsByID), targets: &targets, now: start)
         guard case .refused(let error) = opening else { return nil }
         return error
     }
@@ -253,19 +260,19 @@ extension FetchSessionsTests {
         _ id: Int32, _ epoch: Int32, _ targets: [FetchTarget], forgotten: [Int32] = [],
         now: Instant? = nil, outcomes change: (inout [FetchOutcome]) -> Void = { _ in }
     ) throws -> (Answer, [FetchTarget]) {
-        let step = try begin(id, epoch, targets, forgotten: forgotten, now: now)
-        var outcomes = step.targets.map { _ in
+        let (step, targets) = try begin(id, epoch, targets, forgotten: forgotten, now: now)
+        var outcomes = targets.map { _ in
             var outcome = FetchOutcome()
             outcome.highWatermark = .zero
             return outcome
         }
         change(&outcomes)
-        switch sessions.conclude(step, outcomes, now: now ?? start) {
+        switch sessions.conclude(step, targets, &outcomes, now: now ?? start) {
         case .refused: throw Refused()
-        case .whole(let id): return (Answer(sessionID: id, told: nil), step.targets)
-        case .news(let id, let news):
-            let told = zip(step.targets, news).filter(\.1).map(\.0.partition)
-            return (Answer(sessionID: id, told: told), step.targets)
+        case .whole(let id): return (Answer(sessionID: id, told: nil), targets)
+        case .news(let id):
+            let told = zip(targets, outcomes).filter(\.1.isNews).map(\.0.partition)
+            return (Answer(sessionID: id, told: told), targets)
         }
     }
 

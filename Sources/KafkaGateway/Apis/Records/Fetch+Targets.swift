@@ -3,17 +3,14 @@ import KafkaProtocol
 
 /// What a fetch names.
 extension Fetch {
-    /// The partitions of a request, each once, however often it is named.
-    static func targets(_ request: FetchRequest, version: Int16) -> [FetchTarget] {
-        withoutRepetitions(listedTargets(request, version: version))
-    }
-
-    /// The partitions as a request lists them.
-    static func listedTargets(_ request: FetchRequest, version: Int16) -> [FetchTarget] {
-        var targets: [FetchTarget] = []
+    /// The partitions as a request lists them, in an array that the caller gives back to the loop.
+    static func listedTargets(_ request: FetchRequest, in context: RequestContext) -> [FetchTarget]
+    {
+        var targets: [FetchTarget] = context.loop.fetchArrays.targets.take()
         targets.reserveCapacity(request.topics.reduce(0) { $0 + $1.partitions.count })
         for asked in request.topics {
-            let topic = version >= 13 ? RequestedTopic.id(asked.topicId) : .name(asked.topic)
+            let topic: RequestedTopic =
+                context.version >= 13 ? .id(asked.topicId) : .name(asked.topic)
             for partition in asked.partitions {
                 var target = FetchTarget(
                     topic: topic, partition: partition.partition,
@@ -24,14 +21,16 @@ extension Fetch {
                     rawValue: max(partition.currentLeaderEpoch, -1))
                 target.lastFetchedEpoch = LeaderEpoch(rawValue: partition.lastFetchedEpoch)
                 target.highWatermark = Offset(rawValue: partition.highWatermark)
+                target.logStartOffset = Offset(rawValue: partition.logStartOffset)
                 targets.append(target)
             }
         }
         return targets
     }
 
-    static func withoutRepetitions(_ targets: [FetchTarget]) -> [FetchTarget] {
-        mayRepeat(targets) ? unique(targets) : targets
+    /// Leaves each partition once, however often it is named.
+    static func removeRepetitions(from targets: inout [FetchTarget]) {
+        if mayRepeat(targets) { targets = unique(targets) }
     }
 
     /// Whether a partition may be listed twice; exact for up to 16 targets, and a cheap conservative test for more.

@@ -41,25 +41,27 @@ package enum Fetch: Api {
         }
         let count = request.topics.reduce(0) { $0 + $1.partitions.count }
         guard context.hasRoom(for: count, each: 800) else { return .close(.responseSize) }
-        let listed: [FetchTarget] = listedTargets(request, version: context.version)
+        var targets: [FetchTarget] = listedTargets(request, in: context)
+        defer { context.loop.fetchArrays.targets.giveBack(&targets) }
         let last: FetchedPartitions? = context.connection.fetched.take()
         let isIncremental: Bool = request.sessionEpoch > 0
-        var isKnown: Bool = !isIncremental && last?.recognize(listed) == true
+        var isKnown: Bool = !isIncremental && last?.recognize(targets) == true
+        if !isKnown { removeRepetitions(from: &targets) }
         let opening = context.loop.sessions.open(
             claim(request, version: context.version),
-            targets: isKnown ? listed : withoutRepetitions(listed), now: context.loop.now)
+            targets: &targets, now: context.loop.now)
         switch opening {
         case .refused(let error):
             return .reply(refusal(error, in: context))
         case .begun(let step):
             guard context.throttleMs == 0 else { return .reply(putOff(step, in: context)) }
-            if context.awaitsNudge, let reply = nudge(request, step, in: context) {
+            if context.awaitsNudge, let reply = nudge(request, step, targets, in: context) {
                 return .reply(reply)
             }
-            if isIncremental { isKnown = last?.recognize(step.targets) == true }
+            if isIncremental { isKnown = last?.recognize(targets) == true }
             let partitions: FetchedPartitions =
                 (isKnown ? last : nil)
-                ?? FetchedPartitions(step.targets, context.loop.memory.ledger)
+                ?? FetchedPartitions(targets, context.loop.memory.ledger)
             var pending = Pending(request, step, partitions, in: context)
             return pending.finish(in: context.loop).map(Outcome.reply) ?? .wait(pending)
         }
@@ -67,19 +69,20 @@ package enum Fetch: Api {
 
     /// Answers a consumer at once, with a refusal for one partition, if ``ClientNudges`` has that for it.
     private static func nudge(
-        _ request: FetchRequest, _ step: FetchSessions.FetchStep, in context: RequestContext
+        _ request: FetchRequest, _ step: FetchSessions.FetchStep, _ targets: [FetchTarget],
+        in context: RequestContext
     ) -> Reply? {
         let loop: LoopContext = context.loop
         guard replicaID(request, version: context.version) < 0,
             let nudge = loop.nudges.planned(for: context),
-            !step.targets.isEmpty
+            !targets.isEmpty
         else { return nil }
-        let topics: [Uuid] = Set(step.targets.map(\.topic)).compactMap {
+        let topics: [Uuid] = Set(targets.map(\.topic)).compactMap {
             try? loop.find($0).get().id
         }
         guard !loop.nudges.take(nudge, about: topics, in: context).isEmpty else { return nil }
         var pending: Pending = Pending(
-            request, step, FetchedPartitions(step.targets, loop.memory.ledger), in: context)
+            request, step, FetchedPartitions(targets, loop.memory.ledger), in: context)
         return pending.refuseFirst(in: loop)
     }
 
@@ -123,7 +126,7 @@ package enum Fetch: Api {
         var response = FetchResponse()
         switch context.loop.sessions.putOff(step) {
         case .refused(let error): response.errorCode = error.rawValue
-        case .whole(let id), .news(let id, _): response.sessionId = id
+        case .whole(let id), .news(let id): response.sessionId = id
         }
         return context.reply(response)
     }
@@ -232,10 +235,10 @@ extension Fetch {
 
         var canEndEarly: Bool { true }
 
-        var keptByteCount: Int { step.targets.count * Self.targetByteCount }
+        var keptByteCount: Int { partitions.targets.count * Self.targetByteCount }
 
         /// About what a partition takes while its Fetch waits, beside what a session and the connection remember of it.
-        private static let targetByteCount = 128
+        private static let targetByteCount = 64
         /// A client that may not wait should ask again after this time.
         static let pauseMs: Int32 = 500
 
@@ -247,7 +250,8 @@ extension Fetch {
             if isConsumer, !loop.isDue(end), stillLacksBytes(in: loop) { return nil }
             while true {
                 if !isConsumer { watchAppends(in: loop) }
-                let reading = partitions.read(step.targets, limits, in: loop)
+                var reading: FetchReading = partitions.read(limits, in: loop)
+                defer { loop.fetchArrays.parts.giveBack(&reading.parts) }
                 guard !isDue(reading, in: loop) else { return conclude(reading, in: loop) }
                 guard Self.mayWait(in: loop) else {
                     context.throttle(Self.pauseMs)
@@ -260,20 +264,21 @@ extension Fetch {
 
         /// Answers with no records, and a refusal for the first partition; the partitions must not have been read before.
         mutating func refuseFirst(in loop: LoopContext) -> Reply {
-            var reading: FetchReading = partitions.read(step.targets, limits, in: loop)
+            var reading: FetchReading = partitions.read(limits, in: loop)
             reading.refuseFirst()
             return answer(reading, in: loop)
         }
 
         private mutating func stillLacksBytes(in loop: LoopContext) -> Bool {
-            missing.countMoved { [partitions, targets = step.targets, limits] slot in
-                partitions.countNewBytes(in: slot, of: targets, limits, in: loop)
+            missing.countMoved { [partitions, limits] slot in
+                partitions.countNewBytes(in: slot, limits, in: loop)
             }
         }
 
         /// Watches for the next append: a broker reads beyond the high watermark, for which consumers wait.
         private func watchAppends(in loop: LoopContext) {
-            for case let replica? in loop.replicas(of: step.targets) {
+            loop.forEachReplica(of: partitions.targets) { _, replica in
+                guard let replica else { return }
                 let watch: LoopWatch = LoopWatch(loop.mailbox, of: replica)
                 while !replica.watch(
                     forFollower: watch, after: replica.changeCount.value,
@@ -284,7 +289,7 @@ extension Fetch {
 
         /// Whether there is nothing to wait for.
         private mutating func isDue(_ reading: FetchReading, in loop: LoopContext) -> Bool {
-            guard !reading.isUrgent, !step.targets.isEmpty else { return true }
+            guard !reading.isUrgent, !partitions.targets.isEmpty else { return true }
             awaitsSync = reading.awaitsSync && reading.byteCount == 0 && !loop.isDue(syncEnd)
             awaitsTier = reading.awaitsTier && reading.byteCount == 0 && !loop.isDue(tierEnd)
             return !awaitsSync && !awaitsTier
@@ -321,61 +326,66 @@ extension Fetch {
             guard mayTake(reading.byteCount, in: loop) else {
                 return Fetch.putOff(step, in: context)
             }
-            let conclusion = loop.sessions.conclude(step, outcomes(after: reading), now: loop.now)
+            var outcomes: [FetchOutcome] = loop.fetchArrays.outcomes.take()
+            defer { loop.fetchArrays.outcomes.giveBack(&outcomes) }
+            listOutcomes(after: reading, into: &outcomes)
+            let targets: [FetchTarget] = partitions.targets
+            let conclusion = loop.sessions.conclude(step, targets, &outcomes, now: loop.now)
             if context.connection.relay != nil {
                 context.connection.readAhead = reading.readAhead(
-                    of: partitions.readTargets(of: step.targets), limits, in: loop)
+                    of: partitions.readPositions.map { targets[$0] }, limits, in: loop)
             }
             var answer: FetchAnswer
             switch conclusion {
             case .refused(let error): return Fetch.refusal(error, in: context)
             case .whole(let id):
-                answer = FetchAnswer(context, partitionCount: step.targets.count)
-                answer.response.sessionId = id
-                add(reading, only: nil, to: &answer)
-            case .news(let id, let news):
-                answer = FetchAnswer(context)
-                answer.response.sessionId = id
-                add(reading, only: news, to: &answer)
+                answer = FetchAnswer(context, sessionID: id, partitionCount: targets.count)
+                add(reading, newsOf: nil, to: &answer)
+            case .news(let id):
+                answer = FetchAnswer(context, sessionID: id)
+                add(reading, newsOf: outcomes, to: &answer)
             }
             keepPartitions(after: reading, in: loop)
-            return context.reply(answer.response, slices: answer.slices)
+            return answer.reply()
         }
 
-        /// What the session must know of each partition.
-        private func outcomes(after reading: FetchReading) -> [FetchOutcome] {
-            var outcomes: [FetchOutcome] = step.targets.indices.map { position in
+        /// Lists what the session, if there is one, must know of each partition.
+        private func listOutcomes(after reading: FetchReading, into outcomes: inout [FetchOutcome])
+        {
+            if case .sessionless = step { return }
+            outcomes.reserveCapacity(partitions.targets.count)
+            for position in partitions.targets.indices {
                 var outcome: FetchOutcome = FetchOutcome()
                 outcome.highWatermark = partitions.ends(at: position).highWatermark
                 outcome.logStartOffset = partitions.ends(at: position).logStartOffset
-                return outcome
+                outcomes.append(outcome)
             }
             for (position, part) in zip(partitions.readPositions, reading.parts) {
                 outcomes[position] = part.outcome
             }
-            return outcomes
         }
 
-        /// Adds the partitions that were read and the idle ones between them, or only those that have `news`.
-        private func add(_ reading: FetchReading, only news: [Bool]?, to answer: inout FetchAnswer)
-        {
+        /// Adds the partitions that were read and the idle ones between them, or only those whose `outcomes` are news.
+        private func add(
+            _ reading: FetchReading, newsOf outcomes: [FetchOutcome]?, to answer: inout FetchAnswer
+        ) {
             func addIdle(_ positions: Range<Int>) {
-                guard let news else {
-                    return answer.add(idle: positions, of: step.targets, partitions, limits)
+                guard let outcomes else {
+                    return answer.add(idle: positions, of: partitions, limits)
                 }
-                for position in positions where news[position] {
-                    answer.add(idle: position..<position + 1, of: step.targets, partitions, limits)
+                for position in positions where outcomes[position].isNews {
+                    answer.add(idle: position..<position + 1, of: partitions, limits)
                 }
             }
             var next: Int = 0
             for (index, position) in partitions.readPositions.enumerated() {
                 addIdle(next..<position)
                 next = position + 1
-                guard news?[position] ?? true else { continue }
-                answer.add(reading.parts[index], of: step.targets[position], limits)
+                guard outcomes?[position].isNews ?? true else { continue }
+                answer.add(reading.parts[index], of: partitions.targets[position], limits)
                 if let bytes = filtering?.records[index] { answer.replaceLastRecords(with: bytes) }
             }
-            addIdle(next..<step.targets.count)
+            addIdle(next..<partitions.targets.count)
         }
 
         /// Leaves the partitions to the connection's next fetch, unless waiting fetches may need the memory.

@@ -16,17 +16,29 @@ extension FetchResponse.Responses.Partitions.AbortedTransactions {
 /// Records are not copied into the response. It holds only their sizes, and the file ranges in `slices` are spliced in
 /// when the response is sent.
 struct FetchAnswer {
-    var response = FetchResponse()
+    private var response: FetchResponse = FetchResponse()
     /// The records of the partitions, in their order.
-    private(set) var slices: [FileSlice] = []
+    private var slices: [FileSlice] = []
     private let context: RequestContext
     private let partitionCount: Int
     private var topic: RequestedTopic?
 
     /// `partitionCount` is the room that the first topic gets at once.
-    init(_ context: RequestContext, partitionCount: Int = 0) {
+    init(_ context: RequestContext, sessionID: Int32, partitionCount: Int = 0) {
         self.context = context
         self.partitionCount = partitionCount
+        response.sessionId = sessionID
+    }
+
+    /// Encodes the response, and gives its arrays back to the loop.
+    mutating func reply() -> Reply {
+        let reply: Reply = context.reply(response, slices: slices)
+        let loop: LoopContext = context.loop
+        for index in response.responses.indices.reversed() {
+            loop.fetchArrays.partitions.giveBack(&response.responses[index].partitions)
+        }
+        loop.fetchArrays.topics.giveBack(&response.responses)
+        return reply
     }
 
     mutating func add(
@@ -75,10 +87,11 @@ struct FetchAnswer {
 
     /// Adds partitions that are at their ends.
     mutating func add(
-        idle positions: Range<Int>, of targets: [FetchTarget], _ partitions: FetchedPartitions,
+        idle positions: Range<Int>, of partitions: FetchedPartitions,
         _ limits: FetchReading.Limits
     ) {
-        let targets: Span<FetchTarget> = targets.span
+        let all: [FetchTarget] = partitions.targets
+        let targets: Span<FetchTarget> = all.span
         let isCommitted: Bool = limits.isolation == .readCommitted
         for position in positions {
             if topic != targets[position].topic { begin(targets[position].topic) }
@@ -119,7 +132,11 @@ struct FetchAnswer {
         case .name(let name): entry.topic = name
         case .id(let id): entry.topicId = id
         }
-        if response.responses.isEmpty { entry.partitions.reserveCapacity(partitionCount) }
+        entry.partitions = context.loop.fetchArrays.partitions.take()
+        if response.responses.isEmpty {
+            response.responses = context.loop.fetchArrays.topics.take()
+            entry.partitions.reserveCapacity(partitionCount)
+        }
         response.responses.append(entry)
     }
 }

@@ -15,8 +15,8 @@ import Telemetry
 /// The partitions share the request's byte limit, so earlier ones can use it up. The caller decides from the totals
 /// whether to respond now, or to read again when a partition has changed.
 struct FetchReading {
-    /// The result for each partition, in the order of the targets.
-    private(set) var parts: [Part] = []
+    /// The results that the caller has kept, in the order of reading.
+    var parts: [Part] = []
     /// How many bytes of records there are over all partitions.
     private(set) var byteCount = 0
     /// Whether the response must be sent without waiting for more records.
@@ -33,6 +33,8 @@ struct FetchReading {
     private(set) var catchUpCount = 0
     /// How many more partitions may give records; each keeps a file open until the reply is sent.
     private var filesLeft: Int
+    /// The topic of the last partition, which most often is that of the next one too.
+    private var topic: (name: RequestedTopic, found: Result<TopicImage, UnknownTopic>)?
 
     struct Part {
         var error = ErrorCode.none
@@ -106,31 +108,28 @@ struct FetchReading {
         }
     }
 
-    /// Reads until the budget is used; the first batch of all goes out whole, however large (F-1).
-    init(_ targets: [FetchTarget], _ limits: Limits, in loop: LoopContext) {
-        filesLeft = loop.descriptors.maxFilesOfReply
-        parts.reserveCapacity(targets.count)
-        var topic: (name: RequestedTopic, found: Result<TopicImage, UnknownTopic>)?
-        for target in targets {
-            if topic?.name != target.topic {
-                topic = (target.topic, loop.find(target.topic, by: limits.access))
-            }
-            var part = Part()
-            switch topic?.found {
-            case .success(let image): read(target, of: image, limits, into: &part, in: loop)
-            case .failure(let unknown): part.error = unknown.code
-            case nil: break
-            }
-            byteCount += part.byteCount
-            if part.byteCount > 0 {
-                filesLeft -= 1
-                needsFiltering = needsFiltering || part.needsFiltering
-            }
-            isUrgent = isUrgent || part.needsAction || part.result.hasMore
-            awaitsSync = awaitsSync || part.result.awaitsSync
-            awaitsTier = awaitsTier || part.result.awaitsTier
-            parts.append(part)
+    init(in loop: LoopContext) { filesLeft = loop.descriptors.maxFilesOfReply }
+
+    /// Reads the next partition with what is left of the budget; the first batch of all goes out whole, however large (F-1).
+    mutating func read(_ target: FetchTarget, _ limits: Limits, in loop: LoopContext) -> Part {
+        if topic?.name != target.topic {
+            topic = (target.topic, loop.find(target.topic, by: limits.access))
         }
+        var part: Part = Part()
+        switch topic?.found {
+        case .success(let image): read(target, of: image, limits, into: &part, in: loop)
+        case .failure(let unknown): part.error = unknown.code
+        case nil: break
+        }
+        byteCount += part.byteCount
+        if part.byteCount > 0 {
+            filesLeft -= 1
+            needsFiltering = needsFiltering || part.needsFiltering
+        }
+        isUrgent = isUrgent || part.needsAction || part.result.hasMore
+        awaitsSync = awaitsSync || part.result.awaitsSync
+        awaitsTier = awaitsTier || part.result.awaitsTier
+        return part
     }
 
     private mutating func read(

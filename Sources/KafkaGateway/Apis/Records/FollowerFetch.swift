@@ -66,17 +66,20 @@ struct FollowerFetch: Waiting {
             context.broker.inSync.slowFollowers.note(
                 turnMs: context.loop.now.milliseconds(since: sentAt), of: follower.id)
         }
-        let named = Fetch.targets(request, version: context.version)
-        let forgotten = request.forgottenTopicsData.flatMap { topic in
-            topic.partitions.map { (RequestedTopic.id(topic.topicId), $0) }
-        }
-        let replicas = context.loop.replicas(of: named)
-        let starts = request.topics.lazy.flatMap { $0.partitions }.map { $0.logStartOffset }
-        copied.change(named, ledAs: replicas, from: starts, without: forgotten)
-        context.note(named, ledAs: replicas, of: request, storedBy: follower)
-        let idle: [FetchTarget] = copied.takeIdle(at: context.loop.now)
-        for case (let target, let replica?) in zip(idle, context.loop.replicas(of: idle)) {
+        var named: [FetchTarget] = Fetch.listedTargets(request, in: context)
+        defer { context.loop.fetchArrays.targets.giveBack(&named) }
+        Fetch.removeRepetitions(from: &named)
+        copied.beginRequest(forgetting: request.forgottenTopicsData)
+        context.loop.forEachReplica(of: named) { target, replica in
+            copied.set(target, ledAs: replica)
+            guard let replica else { return }
             context.note(target, of: replica, storedBy: follower)
+            if target.logStartOffset > .zero {
+                replica.note(start: target.logStartOffset, of: follower.id)
+            }
+        }
+        context.loop.forEachReplica(of: copied.takeIdle(at: context.loop.now)) { target, replica in
+            if let replica { context.note(target, of: replica, storedBy: follower) }
         }
         var fetch = FollowerFetch(request, by: follower, copied, in: context)
         return fetch.finish(in: context.loop).map(Outcome.reply) ?? .wait(fetch)
@@ -94,18 +97,20 @@ struct FollowerFetch: Waiting {
             maxBytes: maxBytes, isolation: .readUncommitted, replicaID: follower.id)
     }
 
-    var watched: [ObjectIdentifier] { [ObjectIdentifier(copied)] }
+    var watched: [ObjectIdentifier] { copied.watched }
 
     var account: MemoryAccount { .fetches }
 
     var canEndEarly: Bool { true }
 
     mutating func finish(in loop: LoopContext) -> Reply? {
+        var answer: FetchAnswer = FetchAnswer(context, sessionID: Self.sessionID)
         while true {
-            let reading = copied.read(limits, in: loop)
-            guard !reading.isUrgent, reading.byteCount == 0, !loop.isDue(deadline) else {
-                if reading.byteCount > 0 { copied.sentAt = loop.now }
-                return answer(reading)
+            let (byteCount, isUrgent) = copied.read(limits, into: &answer, in: loop)
+            guard !isUrgent, byteCount == 0, !loop.isDue(deadline) else {
+                if byteCount > 0 { copied.sentAt = loop.now }
+                copied.endRequest(limits, into: &answer)
+                return answer.reply()
             }
             if copied.isOutside {
                 deadline = min(deadline, loop.now.advanced(byMilliseconds: Self.maxOutOfSyncWaitMs))
@@ -113,31 +118,10 @@ struct FollowerFetch: Waiting {
             if copied.watch(in: loop) { return nil }
         }
     }
-
-    private func answer(_ reading: CopiedPartitions.Reading) -> Reply {
-        var answer = FetchAnswer(context)
-        answer.response.sessionId = Self.sessionID
-        for (target, part) in reading.parts { answer.add(part, of: target, limits) }
-        for (target, part) in copied.takeUnsent() { answer.add(part, of: target, limits) }
-        copied.endRequest()
-        return context.reply(answer.response, slices: answer.slices)
-    }
 }
 
 extension RequestContext {
-    /// Notes how far a follower has copied partitions; that may commit records.
-    fileprivate func note(
-        _ targets: [FetchTarget], ledAs replicas: [Replica?], of request: FetchRequest,
-        storedBy follower: Follower
-    ) {
-        for (place, asked) in zip(targets.indices, request.topics.lazy.flatMap(\.partitions)) {
-            guard let replica = replicas[place] else { continue }
-            note(targets[place], of: replica, storedBy: follower)
-            guard asked.logStartOffset > 0 else { continue }
-            replica.note(start: Offset(rawValue: asked.logStartOffset), of: follower.id)
-        }
-    }
-
+    /// Notes how far a follower has copied a partition; that may commit records.
     fileprivate func note(_ target: FetchTarget, of replica: Replica, storedBy follower: Follower) {
         var read = ReadRequest()
         read.currentLeaderEpoch = target.currentLeaderEpoch
