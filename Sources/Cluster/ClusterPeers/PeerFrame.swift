@@ -37,7 +37,20 @@ package struct PeerFrame: Sendable {
     package static func request<Request: RequestMessage>(
         _ request: Request, version: Int16, correlationID: Int32, clientID: String
     ) -> ByteBuffer {
-        var writer = ByteWriter(capacity: 512)
+        var buffer: ByteBuffer = ByteBuffer(capacity: 512)
+        append(
+            request, version: version, correlationID: correlationID, clientID: clientID,
+            to: &buffer)
+        return buffer
+    }
+
+    /// Appends a request with its size and header.
+    static func append<Request: RequestMessage>(
+        _ request: Request, version: Int16, correlationID: Int32, clientID: String,
+        to buffer: inout ByteBuffer
+    ) {
+        let start: Int = buffer.count
+        var writer: ByteWriter = ByteWriter(into: consume buffer)
         writer.write(0 as Int32)
         writer.write(Request.apiKey)
         writer.write(version)
@@ -47,7 +60,7 @@ package struct PeerFrame: Sendable {
         if version >= Request.flexibleFrom { writer.writeUnsignedVarint(0) }
         request.encode(to: &writer, version: version)
         precondition(writer.splices.isEmpty, "records are not sent to peers")
-        writer.overwrite(at: 0, with: Int32(writer.count - 4))
-        return writer.intoBuffer()
+        writer.overwrite(at: start, with: Int32(writer.count - start - 4))
+        buffer = writer.intoBuffer()
     }
 }

@@ -30,12 +30,17 @@ final class PeerInbox: Sendable {
     private struct State {
         var phase = Phase.idle
         var events: [PeerCommand] = []
+        /// The storage of the events that were read last, for the next ones.
+        var spare: [PeerCommand] = []
         /// Whether the thread has taken events, and not done them all yet.
         var isReading: Bool = false
         var lent: [ConnectionKey: LentConnection] = [:]
     }
 
     private let state = Lock(State())
+
+    /// The storage of a burst of more events is not kept.
+    private static let maxSpareCount: Int = 64
 
     /// Posts an event, and starts the thread with `run` if there is none.
     ///
@@ -105,13 +110,20 @@ final class PeerInbox: Sendable {
 
     /// Takes all events, and calls `body` with each.
     func drain(_ body: (PeerCommand) -> Void) {
-        let events: [PeerCommand] = state.withLock { state in
-            state.isReading = !state.events.isEmpty
-            return exchange(&state.events, with: [])
+        var events: [PeerCommand] = []
+        state.withLock { state in
+            guard !state.events.isEmpty else { return }
+            state.isReading = true
+            swap(&events, &state.events)
+            swap(&state.events, &state.spare)
         }
         guard !events.isEmpty else { return }
         for event in events { body(event) }
-        state.withLock { $0.isReading = false }
+        events.removeAll(keepingCapacity: events.count <= Self.maxSpareCount)
+        state.withLock { state in
+            state.isReading = false
+            swap(&events, &state.spare)
+        }
     }
 
     func lend(_ connection: LentConnection, as key: ConnectionKey) {
@@ -119,7 +131,7 @@ final class PeerInbox: Sendable {
     }
 
     /// Ends the loan of a connection, and returns the request that was sent on it.
-    func takeBack(_ key: ConnectionKey) -> LentConnection.Sent? {
+    func takeBack(_ key: ConnectionKey) -> PeerRequest.Sent? {
         state.withLock { $0.lent.removeValue(forKey: key) }?.sent
     }
 

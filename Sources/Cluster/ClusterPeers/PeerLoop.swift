@@ -15,40 +15,37 @@ final class PeerLoop {
         let timer: @Sendable () -> Void
     }
 
-    private let inbox: PeerInbox
-    private let settings: Settings
-    private let loop: EventLoop
-    private let names: PeerNames
-    private let tickets: PeerTickets
+    private let context: PeerContext
+    private let timer: PeerTimer
     private var connections: [ConnectionKey: PeerConnection] = [:]
-    private var wakeTimer: (time: Instant, token: Timers<() -> Void>.Token)?
 
     /// Runs until the event ``PeerCommand/stop``.
     static func run(_ inbox: PeerInbox, wokenBy waker: Waker, _ settings: Settings) {
         do throws(Errno) {
             let loop = try EventLoop(wokenBy: waker)
-            PeerLoop(inbox, loop, settings).run()
+            PeerLoop(PeerContext(loop, inbox, settings)).run()
         } catch {
             // The process has too many open files.
-            for case .request(let request, _, _) in inbox.abandon() { request.fail(.disconnected) }
+            for case .request(let request, _, _) in inbox.abandon() {
+                request.completion.fail(.disconnected)
+            }
         }
     }
 
-    private init(_ inbox: PeerInbox, _ loop: EventLoop, _ settings: Settings) {
-        self.inbox = inbox
-        self.loop = loop
-        self.settings = settings
-        names = PeerNames(inbox, resolver: settings.resolver)
-        tickets = PeerTickets(inbox)
+    private init(_ context: PeerContext) {
+        self.context = context
+        timer = PeerTimer(on: context.loop)
+        timer.action = context.settings.timer
     }
 
     private func run() {
         // Reading the inbox again at the end sends a request that a response has triggered in the same iteration.
-        loop.run(hasEvents: { !inbox.isEmpty }, readEvents: readInbox, atEnd: readInbox)
+        context.loop.run(
+            hasEvents: { !context.inbox.isEmpty }, readEvents: readInbox, atEnd: readInbox)
         for connection in Array(connections.values) { connection.close(.disconnected) }
     }
 
-    private func readInbox() { inbox.drain(read) }
+    private func readInbox() { context.inbox.drain(read) }
 
     private func read(_ event: PeerCommand) {
         switch event {
@@ -56,21 +53,16 @@ final class PeerLoop {
         case .leftOver(let bytes, let key, let socket):
             connections[key]?.send(bytes, leftOverOn: socket)
         case .close(let key): connections[key]?.close(.disconnected)
-        case .wake(let time): wake(at: time)
-        case .resolved(let address, let found): names.finish(address, found)
-        case .ticket(let id, let begun): tickets.finish(id, begun, now: loop.now)
-        case .stop: loop.stop()
+        case .wake(let time): timer.fire(by: time)
+        case .resolved(let address, let found): context.names.finish(address, found)
+        case .ticket(let id, let begun): context.tickets.finish(id, begun, now: context.loop.now)
+        case .stop: context.loop.stop()
         }
     }
 
     private func send(_ request: PeerRequest, _ key: ConnectionKey, _ addresses: [PeerAddress]) {
         if let connection = usableConnection(key, addresses) { return connection.send(request) }
-        let connection = PeerConnection(
-            key, to: addresses, on: loop, inbox: inbox, names: names, tickets: tickets,
-            clientID: settings.clientID,
-            check: PeerCheck(of: key.end, clusterID: settings.clusterID),
-            security: ConnectionSecurity(settings.security, for: key.purpose)
-        ) { [weak self] closed in
+        let connection = PeerConnection(key, to: addresses, context) { [weak self] closed in
             guard let self, connections[key] === closed else { return }
             connections[key] = nil
         }
@@ -90,19 +82,7 @@ final class PeerLoop {
             connection.close(.disconnected)
             return nil
         }
-        if key.purpose.isExclusive { connection.cancelWaiting() }
+        if key.purpose.isExclusive { connection.failWaiting(.disconnected) }
         return connection
-    }
-
-    private func wake(at time: Instant) {
-        if let wakeTimer {
-            guard time < wakeTimer.time else { return }
-            loop.cancel(wakeTimer.token)
-        }
-        let token = loop.schedule(at: time) { [weak self] in
-            self?.wakeTimer = nil
-            self?.settings.timer()
-        }
-        wakeTimer = (time, token)
     }
 }

@@ -10,6 +10,12 @@ package protocol PeerNetwork: Sendable {
         _ completion: @escaping @Sendable (Result<PeerReply<Request.Response>, PeerFailure>) -> Void
     )
 
+    /// Sends a follower's fetch; `receiver` gets the response with this number.
+    func fetch(
+        _ request: FetchRequest, over key: ConnectionKey, to addresses: [PeerAddress],
+        timeoutMs: Int64, minimumVersion: Int16, for receiver: any FetchReceiver, as number: Int
+    )
+
     /// Closes a connection, if there is one; its requests fail.
     func close(_ key: ConnectionKey)
 
@@ -20,6 +26,18 @@ package protocol PeerNetwork: Sendable {
 
     /// Ends what is under way.
     func stop()
+}
+
+extension PeerNetwork {
+    /// Sends the fetch like any other request.
+    package func fetch(
+        _ request: FetchRequest, over key: ConnectionKey, to addresses: [PeerAddress],
+        timeoutMs: Int64, minimumVersion: Int16, for receiver: any FetchReceiver, as number: Int
+    ) {
+        send(
+            request, over: key, to: addresses, timeoutMs: timeoutMs, minimumVersion: minimumVersion
+        ) { [weak receiver] in receiver?.take($0, of: number) }
+    }
 }
 
 extension Peers: PeerNetwork {}

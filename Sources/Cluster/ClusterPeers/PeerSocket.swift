@@ -5,8 +5,8 @@ import TLS
 
 /// A non-blocking connection to another node, with optional TLS, that sends bytes and receives frames.
 ///
-/// It buffers partial reads and writes, and runs only on its loop's thread. Requests and logins are handled one level
-/// up, in ``PeerConnection``.
+/// It buffers partial reads and writes, and runs only on its loop's thread. Logins are handled one level up, in
+/// ``PeerSession``, and requests in ``PeerConnection``.
 final class PeerSocket: Channel {
     enum Event {
         case connected
@@ -122,9 +122,14 @@ final class PeerSocket: Channel {
     // MARK: Sending
 
     /// Queues the bytes after any pending output, and sends as much as possible.
-    func send(_ bytes: consuming ByteBuffer) {
+    func send(_ bytes: borrowing ByteBuffer) {
+        send { $0.append(bytes.bytes) }
+    }
+
+    /// Queues the bytes that `write` appends to the pending output, and sends as much as possible.
+    func send(_ write: (inout ByteBuffer) -> Void) {
         let isWaiting = !outgoing.isEmpty
-        outgoing.append(bytes.bytes)
+        write(&outgoing)
         if !isWaiting { flush() }
     }
 
@@ -138,7 +143,7 @@ final class PeerSocket: Channel {
     private func flush() {
         guard token != nil else { return }
         do throws(Errno) {
-            while !outgoing.isEmpty, let count = try send(outgoing) {
+            while !outgoing.isEmpty, let count = try transmit(outgoing) {
                 outgoing.consume(count)
             }
         } catch {
@@ -147,7 +152,7 @@ final class PeerSocket: Channel {
         watch()
     }
 
-    private func send(_ buffer: borrowing ByteBuffer) throws(Errno) -> Int? {
+    private func transmit(_ buffer: borrowing ByteBuffer) throws(Errno) -> Int? {
         guard let session else { return try shared.socket.send(buffer.bytes) }
         return try session.send(buffer.bytes)
     }

@@ -9,6 +9,14 @@ struct PeerVersions: Sendable {
     /// The versions of an API; nil if the node does not have it.
     subscript(apiKey: Int16) -> ClosedRange<Int16>? { ranges[apiKey] }
 
+    /// The newest version of a request that both nodes know, from `minimum` on; nil if there is none.
+    func newest<Request: RequestMessage>(for request: Request, from minimum: Int16) -> Int16? {
+        guard let offered = ranges[Request.apiKey] else { return nil }
+        let newest: Int16 = min(offered.upperBound, Request.versions.upperBound)
+        return newest >= max(offered.lowerBound, Request.versions.lowerBound, minimum)
+            ? newest : nil
+    }
+
     private init(_ response: ApiVersionsResponse) {
         for api in response.apiKeys where api.minVersion <= api.maxVersion {
             ranges[api.apiKey] = api.minVersion...api.maxVersion

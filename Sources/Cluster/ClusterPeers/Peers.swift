@@ -56,13 +56,30 @@ package final class Peers: Sendable {
         minimumVersion: Int16 = 0,
         _ completion: @escaping @Sendable (Result<PeerReply<Request.Response>, PeerFailure>) -> Void
     ) {
-        let request = PeerRequest(
-            request, minimumVersion: minimumVersion, timeoutMs: timeoutMs, completion)
+        let request: PeerRequest = PeerRequest(
+            body: .other(request), minimumVersion: minimumVersion, timeoutMs: timeoutMs,
+            completion: PeerCompletion(completion))
+        send(request, over: key, to: addresses)
+    }
+
+    /// Sends a fetch like any other request, but allocates nothing for it.
+    package func fetch(
+        _ request: FetchRequest, over key: ConnectionKey, to addresses: [PeerAddress],
+        timeoutMs: Int64, minimumVersion: Int16, for receiver: any FetchReceiver, as number: Int
+    ) {
+        let request: PeerRequest = PeerRequest(
+            body: .fetch(request), minimumVersion: minimumVersion, timeoutMs: timeoutMs,
+            completion: .fetch(receiver, number: number))
+        send(request, over: key, to: addresses)
+    }
+
+    private func send(_ request: PeerRequest, over key: ConnectionKey, to addresses: [PeerAddress])
+    {
         if key.purpose.isLent, let lent = inbox.borrow(key, for: request, to: addresses) {
-            let rest: [UInt8] = lent.send(as: clientID)
+            let rest: [UInt8] = lent.send(request, clientID: clientID)
             if !rest.isEmpty { inbox.postIfRunning(.leftOver(rest, key, lent.socket)) }
         } else if !inbox.post(.request(request, key, addresses), run: run) {
-            request.fail(.disconnected)
+            request.completion.fail(.disconnected)
         }
     }
 

@@ -17,7 +17,7 @@ package final class FetcherContext: Sendable {
     private let state = Lock(State())
 
     private struct State {
-        var addresses: [Int32: PeerAddress] = [:]
+        var addresses: [Int32: [PeerAddress]] = [:]
         var brokerEpoch: Int64 = -1
         var throttledRate = Int64.max
         var fetcherCount: Int?
@@ -48,15 +48,15 @@ package final class FetcherContext: Sendable {
     var fetcherCount: Int { state.withLock { $0.fetcherCount } ?? settings.fetchers }
 
     /// Where to reach a broker; nil if it is not known.
-    func address(of broker: Int32) -> PeerAddress? { state.withLock { $0.addresses[broker] } }
+    func addresses(of broker: Int32) -> [PeerAddress]? { state.withLock { $0.addresses[broker] } }
 
     /// Takes over where brokers can be reached, this broker's epoch, and changed settings.
     func follow(_ image: MetadataImage, listener: String?) {
         balancerThrottle.follow(image, as: node)
-        var addresses: [Int32: PeerAddress] = [:]
+        var addresses: [Int32: [PeerAddress]] = [:]
         for broker in image.brokers.values {
             let endpoint = listener.map(broker.endpoint(named:)) ?? broker.endpoints.first
-            addresses[broker.id] = endpoint.map { PeerAddress(host: $0.host, port: $0.port) }
+            addresses[broker.id] = endpoint.map { [PeerAddress(host: $0.host, port: $0.port)] }
         }
         let known = addresses
         let epoch = image.brokers[node]?.epoch ?? -1

@@ -19,6 +19,8 @@ struct FetcherSession: Sendable {
     /// Partitions that are left out for now, and from where they will be fetched.
     private(set) var withheld: Set<PartitionKey> = []
     private var withheldPositions: [PartitionKey: Replica.FetchPosition] = [:]
+    /// The topics of the last request; the next one reuses their storage, unless that request is still held.
+    private var topics: [FetchRequest.Topics] = []
 
     /// Whether there is nothing to fetch.
     var isEmpty: Bool { positions.isEmpty }
@@ -77,7 +79,8 @@ struct FetcherSession: Sendable {
         request.maxBytes = settings.fetchResponseMaxBytes
         request.sessionId = id
         request.sessionEpoch = epoch
-        request.topics = topics(settings)
+        listChanged(settings)
+        request.topics = topics
         request.forgottenTopicsData = forgotten.sorted().map { key in
             FetchRequest.ForgottenTopicsData(topicId: key.topic, partitions: [key.partition])
         }
@@ -93,16 +96,20 @@ struct FetcherSession: Sendable {
         epoch = epoch == .max ? 1 : epoch + 1
     }
 
-    private func topics(_ settings: ReplicationConfiguration) -> [FetchRequest.Topics] {
-        var topics: [FetchRequest.Topics] = []
-        let keys: [PartitionKey] = changed.sorted()
-        for (index, key) in keys.enumerated() where index == 0 || keys[index - 1] < key {
+    /// Fills ``topics`` with the partitions that the leader must be told of.
+    private mutating func listChanged(_ settings: ReplicationConfiguration) {
+        // Only one list of partitions is reused: at a low rate a request names one topic, and a list for each topic could
+        // grow to the size of the largest.
+        var spare: [FetchRequest.Topics.Partitions] = topics.first?.partitions ?? []
+        topics.removeAll(keepingCapacity: true)
+        spare.removeAll(keepingCapacity: true)
+        changed.sort()
+        for (index, key) in changed.enumerated() where index == 0 || changed[index - 1] < key {
             guard let position = positions[key] else { continue }
             if topics.last?.topicId != key.topic {
-                var topic: FetchRequest.Topics = .init(topicId: key.topic)
-                topic.partitions.reserveCapacity(
-                    keys[index...].prefix { $0.topic == key.topic }.count)
-                topics.append(topic)
+                topics.append(.init(topicId: key.topic, partitions: exchange(&spare, with: [])))
+                topics[topics.count - 1].partitions.reserveCapacity(
+                    changed[index...].prefix { $0.topic == key.topic }.count)
             }
             var partition: FetchRequest.Topics.Partitions = .init(
                 partition: key.partition, currentLeaderEpoch: position.leaderEpoch.rawValue,
@@ -116,6 +123,5 @@ struct FetcherSession: Sendable {
             }
             topics[topics.count - 1].partitions.append(partition)
         }
-        return topics
     }
 }

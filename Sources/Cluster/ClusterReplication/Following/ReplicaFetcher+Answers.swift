@@ -9,7 +9,7 @@ import Syscalls
 import Telemetry
 
 /// What a leader answers.
-extension ReplicaFetcher {
+extension ReplicaFetcher: FetchReceiver {
     /// Takes the response to a request, unless a newer one was sent meanwhile.
     func take(_ result: Result<PeerReply<FetchResponse>, PeerFailure>, of request: Int) {
         let isCurrent = state.withLock { state in
@@ -44,13 +44,13 @@ extension ReplicaFetcher {
     }
 
     private func read(_ reply: PeerReply<FetchResponse>, to request: Int) {
+        var appended: [Appended] = []
         state.withLock { state in
+            swap(&appended, &state.spareAppended)
             state.failures = 0
             state.pausedUntil = nil
             state.session.answered(id: reply.response.sessionId)
         }
-        var appended: [(PartitionKey, Followed, Offset)] = []
-        appended.reserveCapacity(reply.response.responses.reduce(0) { $0 + $1.partitions.count })
         for topic in reply.response.responses {
             for partition in topic.partitions {
                 let key = PartitionKey(topic: topic.topicId, partition: partition.partitionIndex)
@@ -68,6 +68,8 @@ extension ReplicaFetcher {
             }
         }
         store(appended)
+        appended.removeAll(keepingCapacity: true)
+        state.withLock { swap(&appended, &$0.spareAppended) }
     }
 
     /// Tells the leader with the next fetch that its high watermark and its start are known here.
@@ -81,7 +83,7 @@ extension ReplicaFetcher {
     }
 
     /// Requests a sync of the appended records, and delays the next fetch until they are stored.
-    func store(_ appended: [(PartitionKey, Followed, Offset)]) {
+    func store(_ appended: [Appended]) {
         guard !appended.isEmpty else { return }
         let checkAt = context.clock().advanced(byMilliseconds: Self.storedCheckMs)
         let isFirst = state.withLock { state in
@@ -201,13 +203,13 @@ extension ReplicaFetcher {
     private func askForStart(
         _ key: PartitionKey, _ followed: Followed, from position: Replica.FetchPosition
     ) {
-        guard let address = context.address(of: leader),
+        guard let addresses = context.addresses(of: leader),
             state.withLock({ $0.askedStarts.insert(key).inserted })
         else { return }
         let replica = followed.replica
         context.network.send(
             ListOffsetsRequest(startsOf: [(replica.partition, followed.epoch)]),
-            over: ConnectionKey(to: .node(leader), for: .copies), to: [address],
+            over: ConnectionKey(to: .node(leader), for: .copies), to: addresses,
             timeoutMs: context.settings.socketTimeoutMs, minimumVersion: 4
         ) { [weak self] result in
             guard let self else { return }

@@ -18,7 +18,7 @@ extension ReplicaFetcher {
     ///
     /// - Returns: their replicas.
     func resumeNeglected() -> [Replica] {
-        guard context.address(of: leader) != nil else { return [] }
+        guard context.addresses(of: leader) != nil else { return [] }
         let now: Instant = context.clock()
         let idle: [PartitionKey: Followed] = state.withLock { state in
             defer {

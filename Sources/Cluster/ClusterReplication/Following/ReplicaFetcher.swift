@@ -38,6 +38,8 @@ final class ReplicaFetcher: Sendable {
         var askedStarts: Set<PartitionKey> = []
         /// A response is being read.
         var isReading = false
+        /// Storage for the partitions that get records from a response; it is empty between responses.
+        var spareAppended: [Appended] = []
         var failures = 0
         var partitionFailures = FetchFailures()
         /// After a failure nothing is fetched before.
@@ -55,6 +57,9 @@ final class ReplicaFetcher: Sendable {
         /// The last request before that; its response is for another epoch or another replica.
         let afterRequest: Int
     }
+
+    /// A partition that has got records, and where its log ends.
+    typealias Appended = (PartitionKey, Followed, Offset)
 
     init(leader: Int32, number: Int, _ context: FetcherContext) {
         self.leader = leader
@@ -133,9 +138,11 @@ final class ReplicaFetcher: Sendable {
     /// Sends the next request, if it is time for it.
     func proceed() {
         let now = context.clock()
-        checkStored(at: now)
-        resumePaused(at: now)
-        guard let address = context.address(of: leader) else { return }
+        if let deadline, deadline <= now {
+            checkStored(at: now)
+            resumePaused(at: now)
+        }
+        guard let addresses = context.addresses(of: leader) else { return }
         let brokerEpoch = context.brokerEpoch
         let next = state.withLock { state -> (FetchRequest, Int)? in
             guard state.mayFetch else { return nil }
@@ -156,15 +163,11 @@ final class ReplicaFetcher: Sendable {
             return (request, state.lastRequest)
         }
         guard let (request, id) = next else { return }
-        context.network.send(
+        context.network.fetch(
             request, over: ConnectionKey(to: .node(leader), for: .replication(number)),
-            to: [address],
-            timeoutMs: Int64(context.settings.fetchWaitMs)
-                + context.settings.socketTimeoutMs,
-            minimumVersion: 15
-        ) { [weak self] result in
-            self?.take(result, of: id)
-        }
+            to: addresses,
+            timeoutMs: Int64(context.settings.fetchWaitMs) + context.settings.socketTimeoutMs,
+            minimumVersion: 15, for: self, as: id)
     }
 
     /// Waits no longer for records whose log has failed.
@@ -189,13 +192,12 @@ final class ReplicaFetcher: Sendable {
     private func resumePaused(at now: Instant) {
         let due = state.withLock { state in
             if let end = state.pausedUntil, end <= now { state.pausedUntil = nil }
-            guard !state.paused.isEmpty else { return [(PartitionKey, Followed)]() }
             return state.paused.filter { $0.value <= now }.keys.compactMap { key in
                 state.partitions[key].map { (key, $0) }
             }
         }
         // What was written before a pause may not be on the disk yet.
-        var written: [(PartitionKey, Followed, Offset)] = []
+        var written: [Appended] = []
         for (key, followed) in due {
             let end: Offset? = followed.replica.fetchPosition(in: followed.epoch)?.offset
             let isResumed: Bool = state.withLock { state in
@@ -210,12 +212,14 @@ final class ReplicaFetcher: Sendable {
         store(written)
     }
 
-    /// When a pause ends; nil if there is none.
+    /// When a pause ends or the logs are checked; nil if neither is ahead.
     var deadline: Instant? {
-        state.withLock { state in
-            (state.paused.values + [state.pausedUntil, state.checksStoredAt].compactMap { $0 })
-                .min()
+        let first: Instant = state.withLock { state in
+            min(
+                state.paused.values.min() ?? .distantFuture, state.pausedUntil ?? .distantFuture,
+                state.checksStoredAt ?? .distantFuture)
         }
+        return first == .distantFuture ? nil : first
     }
 
     /// Fetches a partition no more until `end`.

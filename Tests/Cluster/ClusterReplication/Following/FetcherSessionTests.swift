@@ -51,6 +51,29 @@ import Testing
         #expect(request.sessionEpoch == 2)
     }
 
+    @Test func `the next request changes no request that is still held`() {
+        let other = PartitionKey(topic: Uuid(high: 2, low: 2), partition: 7)
+        var session = FetcherSession()
+        for changed in [other, key(1), key(0)] { session.set(position(0), for: changed) }
+        let (first, _) = next(&session)
+        session.set(position(5), for: other)
+        let (second, named) = next(&session)
+        #expect(first.topics.map { $0.partitions.map(\.partition) } == [[0, 1], [7]])
+        #expect(first.topics.flatMap(\.partitions).allSatisfy { $0.fetchOffset == 0 })
+        #expect(second.topics.map(\.topicId) == [other.topic])
+        #expect(named == [7])
+    }
+
+    @Test func `a request has the storage of the last one`() {
+        var session = FetcherSession()
+        for partition in 0..<50 as Range<Int32> { session.set(position(0), for: key(partition)) }
+        _ = next(&session)
+        session.set(position(5), for: key(3))
+        let (request, named) = next(&session)
+        #expect(named == [3])
+        #expect(request.topics[0].partitions.capacity >= 50)
+    }
+
     @Test func `after a failure, or without a session, all partitions are named`() {
         var session = FetcherSession()
         for partition in 0..<2 as Range<Int32> { session.set(position(0), for: key(partition)) }
