@@ -11,7 +11,7 @@ import Testing
     private typealias Answer = Result<Int32, PeerFailure>
 
     /// A follower whose first fetch is answered, and whose peers' thread then stands still until ``resume()``.
-    private final class Follower: Sendable {
+    private final class Follower: FetchReceiver {
         let peers: Peers
         let leader: ScriptedPeer
         private let isHeld: Monitor<Bool>
@@ -42,12 +42,15 @@ import Testing
         static let key = ConnectionKey(to: .node(1), for: .replication(0))
 
         func fetch(_ request: FetchRequest = FetchRequest(), timeoutMs: Int64 = 60_000) {
-            peers.send(request, over: Self.key, to: [leader.address], timeoutMs: timeoutMs) {
-                [answers] result in
-                let answer = result.map(\.response.sessionId)
-                answers.withLock { $0.append(answer) }
-                answers.wakeAll()
-            }
+            peers.fetch(
+                request, over: Self.key, to: [leader.address], timeoutMs: timeoutMs,
+                minimumVersion: 15, for: self, as: 0)
+        }
+
+        func take(_ result: Result<PeerReply<FetchResponse>, PeerFailure>, of number: Int) {
+            let answer = result.map(\.response.sessionId)
+            answers.withLock { $0.append(answer) }
+            answers.wakeAll()
         }
 
         func resume() {
@@ -129,6 +132,55 @@ import Testing
         let follower = try Follower { $0.waitForEnd() }
         follower.fetch()
         #expect(follower.finish(0) == [.failure(.disconnected)])
+    }
+
+    /// Keeps how each fetch has ended.
+    private final class Ends: FetchReceiver {
+        let all = Monitor<[Int: [Answer]]>([:])
+
+        func take(_ result: Result<PeerReply<FetchResponse>, PeerFailure>, of number: Int) {
+            let answer = result.map(\.response.sessionId)
+            all.withLock { $0[number, default: []].append(answer) }
+            all.wakeAll()
+        }
+    }
+
+    /// The leader echoes a number of each fetch, so bytes on a wrong or reused descriptor give a wrong answer.
+    @Test func `each fetch ends once while threads send, close and stop at the same time`() throws {
+        let leader = try ScriptedPeer { connection in
+            try connection.offer((FetchRequest.apiKey, 4...18))
+            for _ in 0..<connection.number % 16 {
+                let (request, fetch): (ScriptedConnection.Request, FetchRequest) =
+                    try connection.nextWithBody()
+                try connection.answer(request, FetchResponse(sessionId: fetch.sessionId))
+            }
+        }
+        defer { leader.stop() }
+        let peers = Peers(clientID: "test")
+        let ends = Ends()
+        let (senderCount, fetchCount) = (4, 500)
+        let threads = try (0..<senderCount).map { sender in
+            try Thread.start(name: "sender") {
+                for number in sender * fetchCount..<(sender + 1) * fetchCount {
+                    // Now and then a thread takes the connection of another one.
+                    let line = number % 11 == 0 ? (sender + 1) % senderCount : sender
+                    let key = ConnectionKey(to: .node(1), for: .replication(line))
+                    peers.fetch(
+                        FetchRequest(sessionId: Int32(number)), over: key, to: [leader.address],
+                        timeoutMs: 60_000, minimumVersion: 15, for: ends, as: number)
+                    if number % 23 == 0 { peers.close(key) }
+                    ends.all.wait { $0[number] == nil ? nil : () }
+                }
+            }
+        }
+        ends.all.wait { $0.count > senderCount * fetchCount * 9 / 10 ? () : nil }
+        peers.stop()
+        for thread in threads { thread.join() }
+        let all = ends.all.withLock { $0 }
+        let wrong = all.filter { $1 != [.success(Int32($0))] && $1 != [.failure(.disconnected)] }
+        #expect(all.count == senderCount * fetchCount)
+        #expect(wrong.isEmpty)
+        #expect(all.contains { $1 == [.success(Int32($0))] })
     }
 }
 

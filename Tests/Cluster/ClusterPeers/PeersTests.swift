@@ -148,6 +148,26 @@ import Testing
         #expect(try ask(peers, [peer.address]) == .success(5))
     }
 
+    @Test func `a request times out behind one with an earlier deadline that was answered`() throws
+    {
+        let peer = try ScriptedPeer { connection in
+            try connection.offer(Self.vote)
+            let first = try connection.next()
+            _ = try connection.next()
+            try connection.answer(first, Self.response(5))
+            connection.waitForEnd()
+        }
+        let peers = Peers(clientID: "test")
+        defer { peers.stop() }
+        peers.send(
+            VoteRequest(), over: ConnectionKey(to: .node(1), for: .controller), to: [peer.address],
+            timeoutMs: 200
+        ) { _ in }
+        // On a busy machine the first request times out, and may end the second one with the connection.
+        let answer = try ask(peers, [peer.address], .controller, timeoutMs: 400)
+        #expect([.failure(.timedOut), .failure(.disconnected)].contains(answer))
+    }
+
     /// A huge size, a negative size, the response to another request, and one that is too short.
     @Test(
         arguments: [

@@ -68,6 +68,13 @@ final class ScriptedConnection {
         return buffer.request
     }
 
+    /// The next request, which has a flexible version, and its body.
+    func nextWithBody<Body: RequestMessage>() throws -> (Request, Body) {
+        while buffer.frameSize == nil { try receive() }
+        defer { buffer.consume(buffer.frameSize ?? 0) }
+        return (buffer.request, try buffer.body())
+    }
+
     private func receive() throws {
         _ = try socket.descriptor.waitUntilReadable()
         let before = buffer.count
@@ -128,6 +135,13 @@ extension ByteBuffer {
         guard count >= 4 else { return nil }
         let size = 4 + Int(bytes.integer(at: 0, as: Int32.self))
         return count >= size ? size : nil
+    }
+
+    fileprivate func body<Body: RequestMessage>() throws -> Body {
+        var reader = ByteReader(bytes, budget: ByteReader.budget(forFrameOf: count))
+        reader.skip(14 + Int(bytes.integer(at: 12, as: Int16.self)))
+        reader.skipHeaderTags()
+        return try Body(from: &reader, version: request.version)
     }
 
     fileprivate var request: ScriptedConnection.Request {
