@@ -14,7 +14,8 @@ import Syscalls
         defer { try? FileSystem.removeTree(directory) }
         // Allocations are counted on all threads, and the crowded broker's loop has timers. So it is started last.
         let groups: [(String) throws -> [Step]] = [
-            recordSteps, rowSteps, requestSteps, partitionSteps, accessSteps, groupSteps,
+            recordSteps, rowSteps, requestSteps, partitionSteps, trickleSteps, accessSteps,
+            groupSteps,
             heartbeatSteps,
             crowdSteps,
         ]

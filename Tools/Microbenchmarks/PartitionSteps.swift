@@ -38,7 +38,7 @@ extension Microbenchmarks {
             ))
         return Step(
             "a follower's Fetch of 100 partitions", allows: 52,
-            because: "the arrays of the request, the reading and the answer, which grow"
+            because: "the arrays of the request and of the reply, which grow"
         ) { meter in
             request.topics[0].partitions = (0..<partitionCount).map { index in
                 var partition = FetchRequest.Topics.Partitions()

@@ -40,7 +40,7 @@ extension Microbenchmarks {
     }
 
     private static func fetches(in world: World) -> [Step] {
-        let reason = "arrays of the request, the targets, what was read, the session and the answer"
+        let reason = "the request's arrays, a search in each partition, and the parts of the reply"
         return [
             fetch("Fetch", partitions: 1, in: world, allows: 15, because: reason),
             fetch("Fetch of 10 partitions", partitions: 10, in: world, allows: 33, because: reason),
@@ -55,7 +55,7 @@ extension Microbenchmarks {
             Frames.fetch(from: 0, of: topic, partitions: partitions, waitMs: 0, version: 12))
         return Step(
             "Fetch of \(partitions) idle partitions", allows: 20, reads: 0,
-            because: "arrays of the request, the targets and the answer, whose bytes grow"
+            because: "arrays of the request and of a large answer, whose bytes grow"
         ) { meter in
             let reply: Reply = meter.measure { world.answer(&frame.bytes) }
             precondition(reply.byteCount > 30 * partitions, "it lacks partitions")

@@ -127,6 +127,14 @@ final class World {
         }
     }
 
+    /// Begins a request that must wait.
+    func wait(_ frame: inout ByteBuffer) -> any Waiting {
+        var bytes: MutableRawSpan = frame.mutableBytes
+        guard case .wait(let waiting) = ApiTable.answered.begin(&bytes, in: context, on: connection)
+        else { preconditionFailure("it does not wait") }
+        return waiting
+    }
+
     /// Syncs all that is dirty, and reads what came of it.
     func syncAll() {
         _ = context.writeAppends()
