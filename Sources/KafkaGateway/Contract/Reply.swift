@@ -59,7 +59,8 @@ package final class Reply {
     ) {
         splices = writer.splices
         precondition(
-            splices.map(\.byteCount) == slices.map(\.count), "a part of a file for every splice")
+            splices.elementsEqual(slices) { $0.byteCount == $1.count },
+            "a part of a file for every splice")
         byteCount = writer.totalCount
         self.errors = errors ?? writer.errors
         bytes = writer.intoBuffer()

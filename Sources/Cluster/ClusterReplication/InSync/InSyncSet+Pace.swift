@@ -35,6 +35,10 @@ extension InSyncSet {
         followers[index].pace.isSlow || members.contains(followers[index].id)
     }
 
+    private func timedFollowers(but index: Int) -> [Int32] {
+        followers.indices.filter { $0 != index && isTimed($0) }.map { followers[$0].id }
+    }
+
     /// Lets `brokers` judge the waits since the last review, and marks the followers that are slow.
     ///
     /// No exempt follower is slow. Nor is one that has been behind for `maxLagMs`: it is simply out of sync.
@@ -58,12 +62,9 @@ extension InSyncSet {
                 followers[index].pace = FollowerPace()
             } else {
                 let waits: SlowBrokers.Waits = SlowBrokers.Waits(
-                    follower: id, isMember: isMember,
-                    others: followers.indices.filter { $0 != index && isTimed($0) }.map {
-                        followers[$0].id
-                    },
-                    endedMs: endedMs, openMs: openMs)
-                let (isSlow, isStalled) = brokers.judge(waits, at: now)
+                    follower: id, isMember: isMember, endedMs: endedMs, openMs: openMs)
+                let (isSlow, isStalled) = brokers.judge(
+                    waits, beside: timedFollowers(but: index), at: now)
                 followers[index].pace.isSlow = isSlow || wasSlow && brokers.isHeld(id, at: now)
                 followers[index].pace.isStalled = isStalled
             }

@@ -31,8 +31,6 @@ package struct SlowBrokers: Sendable {
     struct Waits {
         let follower: Int32
         let isMember: Bool
-        /// The partition's other followers that are in sync or held out.
-        let others: [Int32]
         let endedMs: Int64
         let openMs: Int64
     }
@@ -103,13 +101,20 @@ package struct SlowBrokers: Sendable {
         holds[broker].map { now < $0.end } ?? false
     }
 
-    /// Counts the waits of one partition against a follower.
+    /// Counts the waits of one partition against a follower; `others` are its other followers that are in sync or held out.
     ///
     /// - Returns: whether the partition should drop it, and whether it stalls at this moment.
-    mutating func judge(_ waits: Waits, at now: Instant) -> (isSlow: Bool, isStalled: Bool) {
+    mutating func judge(_ waits: Waits, beside others: @autoclosure () -> [Int32], at now: Instant)
+        -> (isSlow: Bool, isStalled: Bool)
+    {
         let broker: Int32 = waits.follower
-        let start: Instant = now.advanced(byMilliseconds: -max(waits.endedMs, waits.openMs))
-        let bestOtherMs: Int64 = waits.others.map { delays[$0]?.value(at: start) ?? 0 }.min() ?? 0
+        let longestMs: Int64 = max(waits.endedMs, waits.openMs)
+        // Nearly every wait is this short, and needs no excuse.
+        guard longestMs >= slowMs else {
+            return (holds[broker]?.cause == .stutter && isHeld(broker, at: now), false)
+        }
+        let start: Instant = now.advanced(byMilliseconds: -longestMs)
+        let bestOtherMs: Int64 = others().map { delays[$0]?.value(at: start) ?? 0 }.min() ?? 0
         let excusedMs: Int64 =
             Self.outlierFactor * max(bestOtherMs, delays[leader]?.value(at: start) ?? 0)
         let lateMs: Int64 = max(slowMs, excusedMs)
@@ -122,8 +127,7 @@ package struct SlowBrokers: Sendable {
         } else if waits.endedMs >= stallMs {
             hold(broker, for: .stall, waitMs: waits.endedMs, at: now)
         }
-        let isConcerned: Bool =
-            holds[broker]?.cause == .stutter || max(waits.endedMs, waits.openMs) >= lateMs
+        let isConcerned: Bool = holds[broker]?.cause == .stutter || longestMs >= lateMs
         return (isStalled || isConcerned && isHeld(broker, at: now), isStalled)
     }
 

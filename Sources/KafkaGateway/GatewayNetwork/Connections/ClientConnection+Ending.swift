@@ -81,7 +81,7 @@ extension ClientConnection {
         loop.context.endsWaits = true
         defer { loop.context.endsWaits = false }
         for wait in waits where isChosen(wait.waiting) {
-            finish(wait.ticket, isTimeUp: false)
+            finish(wait.ticket)
         }
     }
 

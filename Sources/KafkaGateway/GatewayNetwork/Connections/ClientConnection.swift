@@ -9,7 +9,7 @@ internal import TLS
 /// One client's connection: frames come in, are served in order, and replies leave in order.
 ///
 /// It belongs to the loop's thread. Its extensions follow the path of a request: securing (TLS), reading (bytes to
-/// frames), serving (frames to replies), writing (replies to bytes) and ending.
+/// frames), serving (frames to replies), waiting, writing (replies to bytes) and ending.
 ///
 /// While a request waits, the next frame is not begun, because Kafka's clients rely on their requests taking effect in
 /// order. The exception is a Produce that has appended its records and waits only for the commit: further Produce
@@ -31,9 +31,9 @@ final class ClientConnection: Channel {
     /// What encrypts the connection; nil without TLS.
     var session: TLSSession?
     /// Runs while the handshake is not complete.
-    var handshakeTimer: Timers<() -> Void>.Token?
+    var handshakeTimer: TimerToken?
     /// Runs for the time in which the client must log in.
-    var loginTimer: Timers<() -> Void>.Token?
+    var loginTimer: TimerToken?
     /// Bytes of the client's first message that must be there before the handshake begins.
     var awaitedHello = 0
     /// Whether a timer is set to read bytes that the TLS session has already buffered.
@@ -61,6 +61,8 @@ final class ClientConnection: Channel {
 
     /// Requests begun that have no answer yet, oldest first.
     var waits: [PendingWait] = []
+    /// What the timers of all waits run, so that setting one allocates nothing; they end with the connection.
+    private(set) lazy var onDeadline: () -> Void = { [unowned self] in finishDue() }
     /// The entry of the last fetch that has waited; the next one mostly watches the same partitions.
     var spareEntry: (entry: LoopWaits.Token, watched: [ObjectIdentifier])?
     /// The replies owed, up to the oldest request that waits.
@@ -68,7 +70,7 @@ final class ClientConnection: Channel {
     /// Whether ``input`` has a complete frame that may not begin yet.
     var isHeld = false
     /// Runs while the connection is not read because its client is throttled (KIP-219).
-    var muteTimer: Timers<() -> Void>.Token?
+    var muteTimer: TimerToken?
     var muteEnd = Instant.distantFuture
     /// The loop's `appendRound` in which a request of this connection last appended records.
     var lastAppendRound: Int?
@@ -90,7 +92,7 @@ final class ClientConnection: Channel {
     /// Whether nothing can be sent any more, since the client has gone.
     var isCutOff = false
     /// Runs while requests wait for a client that sends no more.
-    var closeTimer: Timers<() -> Void>.Token?
+    var closeTimer: TimerToken?
     /// Why no further request is begun; nil while requests are.
     var end: ConnectionEnd?
 
@@ -190,7 +192,7 @@ struct PendingWait {
     /// The objects that it watches, and its entry in the loop's ``LoopWaits``.
     var watched: [ObjectIdentifier]
     var entry: LoopWaits.Token
-    var timer: Timers<() -> Void>.Token
+    var timer: TimerToken
     /// When the timer runs out.
     var deadline: Instant
     /// Bytes entered in the ledger for what it keeps.

@@ -8,9 +8,7 @@ internal import Syscalls
 extension GatewayLoop {
     func readEvents() {
         if context.beginTurn(at: events.now, .now()) { waits.wakeAll() }
-        for event in inbox.events.drain() {
-            read(event)
-        }
+        inbox.events.drain(read)
         for event in inbox.arrivals.drain() {
             switch event {
             case .connection(let client): open(client)
@@ -81,7 +79,7 @@ extension GatewayLoop {
         let woken = waits.takeWoken()
         guard !woken.isEmpty else { return }
         for key in woken {
-            connections[key.connection]?.finish(key.ticket, isTimeUp: false)
+            connections[key.connection]?.finish(key.ticket)
         }
         var last: ChannelToken?
         for key in woken where key.connection != last {

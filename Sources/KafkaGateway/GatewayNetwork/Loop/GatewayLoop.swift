@@ -108,13 +108,4 @@ final class GatewayLoop {
             readEvents: { readEvents() },
             atEnd: { endTurn() })
     }
-
-    /// Sets a timer that asks a waiting request again when its time is up.
-    func schedule(_ key: WaitKey, at deadline: Instant) -> Timers<() -> Void>.Token {
-        events.schedule(at: deadline) { [unowned self] in
-            guard let connection = self.connections[key.connection] else { return }
-            connection.finish(key.ticket, isTimeUp: true)
-            connection.proceed()
-        }
-    }
 }

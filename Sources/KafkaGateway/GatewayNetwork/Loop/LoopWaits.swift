@@ -24,6 +24,8 @@ struct LoopWaits: ~Copyable {
     /// An unused entry keeps the capacity for this many watches, which is enough for nearly every request.
     private static let maxKeptWatches = 16
     private var woken: [WaitKey] = []
+    /// What ``takeWoken()`` has returned last; the two arrays take turns, so that neither is allocated again.
+    private var taken: [WaitKey] = []
 
     /// Names the entry of a request that waits.
     struct Token {
@@ -75,8 +77,9 @@ struct LoopWaits: ~Copyable {
     /// Takes the requests that are to be asked, in the order in which they were woken.
     mutating func takeWoken() -> [WaitKey] {
         guard !woken.isEmpty else { return [] }
-        defer { woken.removeAll(keepingCapacity: woken.capacity <= 1024) }
-        return woken
+        swap(&woken, &taken)
+        woken.removeAll(keepingCapacity: woken.capacity <= 1024)
+        return taken
     }
 
     /// Calls `body` for each watched object that has advanced since the last call, with its index in the request's

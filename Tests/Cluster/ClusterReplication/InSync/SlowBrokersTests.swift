@@ -14,8 +14,8 @@ import Testing
         at time: Int64
     ) -> Bool {
         let waits = SlowBrokers.Waits(
-            follower: 3, isMember: isMember, others: [2], endedMs: ended, openMs: open)
-        return brokers.judge(waits, at: instant(time)).isSlow
+            follower: 3, isMember: isMember, endedMs: ended, openMs: open)
+        return brokers.judge(waits, beside: [2], at: instant(time)).isSlow
     }
 
     @Test(
