@@ -66,6 +66,7 @@ package final class LoopContext {
     /// The bytes of those appends.
     private var appendedBytes = 0
     var fetchArrays: FetchArrays = FetchArrays()
+    var produceArrays: Produce.Arrays = Produce.Arrays()
     /// SCRAM credentials that this loop has made.
     var derivedCredentials = SaslDerivedCredentials()
     let security: SecurityHooks

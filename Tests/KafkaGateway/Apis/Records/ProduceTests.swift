@@ -58,6 +58,25 @@ import Testing
         }
     }
 
+    @Test(arguments: [Int16(-1), 1])
+    func `a request leaves its arrays to the next one, and none of its results`(acks: Int16) throws
+    {
+        let world = try ApiWorld()
+        try world.create("t")
+        for (topic, code) in [("missing", 3), ("t", 0), ("t", 0)] as [(String, Int16)] {
+            let response = try world.ask(Produce.self, version: 9) { request in
+                request.acks = acks
+                request.timeoutMs = 1000
+                request.topicData = [.init(topic, 0, world.batch(["x"]))]
+            }
+            #expect(response.responses.map(\.name) == [topic])
+            #expect(response.responses[0].partitionResponses.map(\.errorCode) == [code])
+        }
+        #expect(world.context.produceArrays.topics.take().capacity > 0)
+        #expect(world.context.produceArrays.partitions.take().capacity > 0)
+        #expect((world.context.produceArrays.goals.take().capacity > 0) == (acks == -1))
+    }
+
     @Test func `what a turn of the loop appends is asked to be synced at its end, once`() throws {
         let world = try ApiWorld()
         let topic = try world.create("t")

@@ -129,6 +129,21 @@ import Testing
         #expect((80..<atMost(500)).contains(elapsed))
     }
 
+    @Test func `each of several waits of a connection ends at its own deadline`() throws {
+        let gateway = try TestGateway()
+        let client = try gateway.client()
+        let start = Instant.now()
+        let timeouts: [Int64] = [40, 10, 120, 120]
+        for (number, timeout) in timeouts.enumerated() {
+            try client.send(
+                .produce, generation: Int32(number), group: "deadlines", member: "\(timeout)")
+        }
+        for (number, timeout) in timeouts.enumerated() {
+            #expect(try client.answer()?.code == Int16(number))
+            #expect((timeout..<atMost(500)).contains(Instant.now().milliseconds(since: start)))
+        }
+    }
+
     @Test func `a client that leaves while its request waits is forgotten`() throws {
         let gateway = try TestGateway { $0.connections.maxCountPerIP = 1 }
         do {

@@ -97,6 +97,25 @@ import Testing
         #expect(moved() == [3])
     }
 
+    @Test func `the lists of woken requests keep their memory`() {
+        let object = Watched()
+        let key = keys(1)[0]
+        var waits = LoopWaits()
+        let token = waits.add(key, watching: [ObjectIdentifier(object)])
+        let crowd = Watched()
+        for key in keys(100) { _ = waits.add(key, watching: [ObjectIdentifier(crowd)]) }
+        waits.wake(ObjectIdentifier(crowd))
+        _ = waits.takeWoken()
+        var capacities: [Int] = []
+        for _ in 0..<2 {
+            waits.wake(ObjectIdentifier(object))
+            capacities.append(waits.takeWoken().capacity)
+            waits.takeMoved(by: token) { _ in }
+        }
+        #expect(capacities[0] < 100)
+        #expect(capacities[1] >= 100)
+    }
+
     @Test func `the entry of a request that is gone is given to the next`() {
         let object = Watched()
         let keys = keys(2)
