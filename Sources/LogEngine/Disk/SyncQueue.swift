@@ -52,11 +52,20 @@ package final class SyncQueue: Sendable {
         var idleThreads = 0
         /// Whether a thread has a round that it has not given to the journal yet.
         var isTaken = false
+        /// Whether a thread was woken for the journal's next round, and has not looked yet.
+        var isCalled: Bool = false
 
         var needsThread: Bool { !waiting.isEmpty && !isTaken }
 
         /// How many of the idle threads would find a log.
         var wantedThreads: Int { isTaken ? 0 : min(waiting.count, idleThreads) }
+
+        /// Whether a thread is to be woken for a round of the journal, which one thread takes whole.
+        mutating func call() -> Bool {
+            guard wantedThreads > 0, !isCalled else { return false }
+            isCalled = true
+            return true
+        }
     }
 
     fileprivate struct State {
@@ -91,7 +100,8 @@ package final class SyncQueue: Sendable {
     package func start(threads count: Int) throws(Errno) {
         for number in 0..<count * disks.count {
             try threads.start(name: "strom-sync-\(number)") { [self] in
-                while runShare(of: number / count) {}
+                var round: Round = Round()
+                while runShare(of: number / count, in: &round) {}
             }
         }
     }
@@ -120,7 +130,11 @@ package final class SyncQueue: Sendable {
         for queue in disks.indices {
             let count = state.withLock { $0.queues[queue].wantedThreads }
             guard count > 0 else { continue }
-            for _ in 0..<(journals[queue]?.isOn == true ? 1 : count) { wakeOne(of: queue) }
+            if journals[queue]?.isOn != true {
+                for _ in 0..<count { wakeOne(of: queue) }
+            } else if state.withLock({ $0.queues[queue].call() }) {
+                wakeOne(of: queue)
+            }
         }
     }
 
@@ -200,12 +214,16 @@ package final class SyncQueue: Sendable {
     /// - Returns: whether anything waited.
     @discardableResult
     package func runRound() -> Bool {
-        let shares = state.withLock { state in state.queues.indices.map { state.takeShare(of: $0) }
+        var rounds: [Round] = disks.map { _ in Round() }
+        state.withLock { state in
+            for queue in rounds.indices { state.takeShare(of: queue, into: &rounds[queue].jobs) }
         }
-        for (queue, logs) in shares.enumerated() where !logs.isEmpty {
-            sync(journal(logs, in: queue), in: queue)
+        let busy: [Int] = rounds.indices.filter { !rounds[$0].jobs.isEmpty }
+        for queue in busy {
+            journal(&rounds[queue], in: queue)
+            sync(rounds[queue].jobs, in: queue)
         }
-        return shares.contains { !$0.isEmpty }
+        return !busy.isEmpty
     }
 
     /// Runs `body` while no thread syncs the log.
@@ -246,65 +264,76 @@ package final class SyncQueue: Sendable {
 
     // MARK: A round
 
-    private struct Job {
+    fileprivate struct Job {
         let log: any Syncable
         var work: SyncWork?
     }
 
+    /// What a thread works on; it keeps the arrays, so that a round allocates nothing.
+    private struct Round {
+        var jobs: [Job] = []
+        var growths: [SegmentGrowth] = []
+    }
+
     /// - Returns: false when the queue stops.
-    private func runShare(of queue: Int) -> Bool {
-        let (logs, hasTaken) = waitForShare(in: queue)
-        let rest = journal(logs, in: queue)
+    private func runShare(of queue: Int, in round: inout Round) -> Bool {
+        let hasTaken: Bool = waitForShare(in: queue, into: &round.jobs)
+        let hasShare: Bool = !round.jobs.isEmpty
+        journal(&round, in: queue)
         if hasTaken {
             let needsThread = state.withLock { state in
                 state.queues[queue].isTaken = false
                 return state.queues[queue].wantedThreads > 0
             }
             // Without other work this thread takes the next round itself.
-            if needsThread, !rest.isEmpty { wakeOne(of: queue) }
+            if needsThread, !round.jobs.isEmpty { wakeOne(of: queue) }
         }
-        sync(rest, in: queue)
-        return !logs.isEmpty
+        sync(round.jobs, in: queue)
+        round.jobs.removeAll(keepingCapacity: true)
+        return hasShare
     }
 
-    /// Waits until there is something to do; nothing is given when the queue stops.
-    private func waitForShare(in queue: Int) -> (logs: [any Syncable], hasTaken: Bool) {
+    /// Waits until there is something to do; `jobs` stays empty when the queue stops.
+    ///
+    /// - Returns: whether the thread has taken the round for the journal.
+    private func waitForShare(in queue: Int, into jobs: inout [Job]) -> Bool {
         state.withLock { $0.queues[queue].idleThreads += 1 }
         while true {
             let count = wakings[queue].withLock { $0 }
             let isJournalOn = journals[queue]?.isOn == true
-            let share = state.withLock { state -> ([any Syncable], Bool)? in
+            let hasTaken: Bool? = state.withLock { state in
+                state.queues[queue].isCalled = false
                 guard state.queues[queue].needsThread || state.isStopping else { return nil }
                 state.queues[queue].idleThreads -= 1
                 let takes = isJournalOn && !state.isStopping
                 if takes { state.queues[queue].isTaken = true }
-                return (state.takeShare(of: queue), takes)
+                state.takeShare(of: queue, into: &jobs)
+                return takes
             }
-            if let share { return share }
+            if let hasTaken { return hasTaken }
             wakings[queue].wait { $0 == count ? nil : () }
         }
     }
 
-    /// Asks the logs for their work, and gives the journal what it takes.
-    ///
-    /// - Returns: the rest.
-    private func journal(_ logs: [any Syncable], in queue: Int) -> [Job] {
-        var jobs: [Job] = logs.map { Job(log: $0, work: $0.takeSyncWork()) }
-        guard let journal = journals[queue] else { return jobs }
-        var growths: [SegmentGrowth] = []
-        for index in jobs.indices {
-            guard let growth = jobs[index].work?.growth(for: journal) else { continue }
-            growths.reserveCapacity(jobs.count)
-            growths.append(growth)
+    /// Asks the logs for their work, and gives the journal what it takes; the other jobs stay in the round.
+    private func journal(_ round: inout Round, in queue: Int) {
+        for index in round.jobs.indices {
+            round.jobs[index].work = round.jobs[index].log.takeSyncWork()
         }
-        guard !growths.isEmpty else { return jobs }
-        var taken = journal.append(growths)
-        var rest: [Job] = []
-        for index in jobs.indices {
-            let log: any Syncable = jobs[index].log
-            if let work = jobs[index].work.take() {
+        guard let journal = journals[queue] else { return }
+        for index in round.jobs.indices {
+            guard let growth = round.jobs[index].work?.growth(for: journal) else { continue }
+            round.growths.append(growth)
+        }
+        guard !round.growths.isEmpty else { return }
+        var taken: Int = journal.append(round.growths)
+        var kept: Int = 0
+        for index in round.jobs.indices {
+            let log: any Syncable = round.jobs[index].log
+            if let work = round.jobs[index].work.take() {
                 guard taken > 0, work.growth(for: journal) != nil else {
-                    rest.append(Job(log: log, work: work))
+                    round.jobs[kept] = Job(log: log, work: work)
+                    kept += 1
                     continue
                 }
                 taken -= 1
@@ -312,8 +341,9 @@ package final class SyncQueue: Sendable {
             }
             finish(log)
         }
-        for index in growths.indices { growths[index].startWriteBackIfDue() }
-        return rest
+        round.jobs.removeLast(round.jobs.count - kept)
+        journal.startWriteBack(after: round.growths)
+        round.growths.removeAll(keepingCapacity: true)
     }
 
     private func sync(_ jobs: [Job], in queue: Int) {
@@ -354,13 +384,15 @@ package final class SyncQueue: Sendable {
 
 extension SyncQueue.State {
     /// Takes the logs of a disk that have waited longest, and leaves a share for each idle thread.
-    fileprivate mutating func takeShare(of queue: Int) -> [any Syncable] {
+    fileprivate mutating func takeShare(of queue: Int, into jobs: inout [SyncQueue.Job]) {
         let sharers = queues[queue].isTaken ? 1 : 1 + queues[queue].idleThreads
         let count = (queues[queue].waiting.count + sharers - 1) / sharers
-        let share = Array(queues[queue].waiting.prefix(count))
+        for index in 0..<count {
+            let log: any Syncable = queues[queue].waiting[index]
+            log.syncTicket.status = .atWork
+            jobs.append(SyncQueue.Job(log: log))
+        }
         queues[queue].waiting.removeFirst(count)
-        for log in share { log.syncTicket.status = .atWork }
-        return share
     }
 
     /// Takes a log that no thread has.

@@ -14,7 +14,7 @@ struct FullJournalFiles: Sendable {
     }
 
     /// The limit on one background sync, because the journal's next write must wait for it.
-    private static let share = (segments: 32, bytes: 2 << 20)
+    private static let share = (segments: 32, bytes: 2 << 20, pacedBytes: 256 << 10)
 
     var isEmpty: Bool { files.isEmpty }
 
@@ -40,12 +40,23 @@ struct FullJournalFiles: Sendable {
         self.open.formUnion(open)
     }
 
-    /// Returns the next segments of the oldest file to sync.
+    /// Whether segments are to be synced now.
+    ///
+    /// With the bytes of the next lap as `pace`, the last one is due when these are half of the file's.
+    func isDue(pacedBy pace: Int?) -> Bool {
+        guard let pace, files.count == 1 else { return !files.isEmpty }
+        let count: Int = files[0].segments.count
+        return (count - files[0].pending.count) * files[0].file.position <= 2 * pace * count
+    }
+
+    /// Returns the next segments of the oldest file to sync, if any are due.
     ///
     /// If more than one file is full, the journal has none to write to, so the limit in bytes is ignored.
-    mutating func beginSync() -> [JournaledSegment] {
-        guard let oldest = files.first else { return [] }
-        let bySize = oldest.segments.count * Self.share.bytes / max(oldest.file.position, 1) + 1
+    mutating func beginSync(pacedBy pace: Int?) -> [JournaledSegment] {
+        syncing = 0
+        guard let oldest = files.first, isDue(pacedBy: pace) else { return [] }
+        let shareBytes: Int = pace == nil ? Self.share.bytes : Self.share.pacedBytes
+        let bySize = oldest.segments.count * shareBytes / max(oldest.file.position, 1) + 1
         let count = files.count > 1 ? Self.share.segments : min(bySize, Self.share.segments)
         let next = Array(oldest.pending.suffix(count))
         syncing = next.count

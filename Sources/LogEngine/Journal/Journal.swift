@@ -65,6 +65,8 @@ package final class Journal: Sendable {
 
     /// A write of less than a page saves nothing.
     private static let minPieceBytes: Int = 4096
+    /// A segment is written back after so many new bytes: few delay the next entry little, and many cost less CPU time.
+    private static let writeBackBytes: (light: Int, heavy: Int) = (64 << 10, 1 << 20)
 
     // MARK: Start and stop
 
@@ -216,7 +218,7 @@ package final class Journal: Sendable {
     func makeKey() -> JournalKey { JournalKey(rawValue: state.withLock { $0.random.next() }) }
 
     /// Has its segments synced and closed soon: a deleted file keeps its room while it is open.
-    func releaseSegments() { state.withLock { $0.lap.release() } }
+    func releaseSegments() { state.withLock { $0.release() } }
 
     package var counts: Counts { state.withLock { $0.counts } }
 
@@ -254,6 +256,20 @@ package final class Journal: Sendable {
                 pause(because: error, &writer)
             }
             return count
+        }
+    }
+
+    /// Lets the kernel write the segments that have grown enough, since producers wait while a large sync has the disk.
+    ///
+    /// Logs that grow evenly are all due at once, so the small write-backs of a light load keep a distance.
+    func startWriteBack(after growths: [SegmentGrowth]) {
+        let (light, heavy) = Self.writeBackBytes
+        var minBytes: Int = state.withLock { $0.mayWriteBack(after: light / 2) } ? light : heavy
+        for growth in growths
+        where growth.segment.takeWriteBack(after: growth.range, minBytes: minBytes) {
+            try? growth.file.startWriteBack()
+            state.withLock { $0.noteWriteBack() }
+            minBytes = heavy
         }
     }
 
@@ -358,9 +374,9 @@ extension Journal: Syncable {
             }
         }
         return state.withLock { state in
-            guard !state.full.isEmpty || state.clears else { return nil }
+            guard state.syncsSegments || state.clears else { return nil }
             var work = SyncWork(end: .zero, generation: 0, files: [], of: disk)
-            work.journaled = state.full.beginSync()
+            work.journaled = state.full.beginSync(pacedBy: state.pace)
             return work
         }
     }
@@ -381,7 +397,7 @@ extension Journal: Syncable {
     private func endSync() {
         state.withLock { state in
             if let emptied = state.full.endSync() { state.free.add(emptied) }
-            state.isDue = !state.full.isEmpty
+            state.isDue = state.syncsSegments
         }
         while clearFreeFile() {}
     }

@@ -8,6 +8,10 @@ struct JournalLap: Sendable {
     private(set) var open: Set<JournalKey> = []
     /// Whether the file does not say that its last entries are durable.
     var isUnconfirmed: Bool = false
+    /// The bytes of its entries.
+    private(set) var byteCount: Int = 0
+    /// Whether it is in the first half of its longest duration.
+    private(set) var isYoung: Bool = true
     /// The time of the first tick after its first entry.
     private var began: Instant?
     /// Whether it is too old, or somebody needs the descriptors of its segments to be closed.
@@ -22,6 +26,11 @@ struct JournalLap: Sendable {
         if keepsFile { open.insert(segment.key) }
     }
 
+    mutating func noteWrite(of byteCount: Int) {
+        self.byteCount += byteCount
+        isUnconfirmed = true
+    }
+
     /// Asks for the lap to end soon, so that the files of its segments are closed.
     mutating func release() { mustEnd = !segments.isEmpty }
 
@@ -29,6 +38,7 @@ struct JournalLap: Sendable {
         guard !segments.isEmpty else { return }
         let began: Instant = began ?? now
         self.began = began
+        isYoung = now.milliseconds(since: began) < Self.maxDurationMs / 2
         if now.milliseconds(since: began) >= Self.maxDurationMs { mustEnd = true }
     }
 

@@ -29,6 +29,10 @@ struct JournalState {
     var isDue = false
     var demand = JournalDemand()
     var counts = Journal.Counts()
+    /// The count of bytes at the last write-back of a segment.
+    var writtenBackAt: Int64 = 0
+    /// Whether somebody needs the segments of the full files to be closed.
+    var isReleasing: Bool = false
 
     /// Whether no entry may be given up.
     var keepsFiles: Bool { hasFailed || !unreplayed.isEmpty }
@@ -44,21 +48,45 @@ struct JournalState {
 
     var clears: Bool { !keepsFiles && free.needsClearing }
 
+    /// The bytes of this lap, if the segments of a full file are synced in step with them; nil if they are synced at once.
+    ///
+    /// Many syncs in a row hold up all producers, and a light load leaves time to spread them.
+    var pace: Int? {
+        demand.isLight && lap.isYoung && !isReleasing ? lap.byteCount : nil
+    }
+
+    var syncsSegments: Bool { full.isDue(pacedBy: pace) }
+
+    /// Whether the load is light, and the journal has got so many bytes since the last write-back of a segment.
+    func mayWriteBack(after byteCount: Int) -> Bool {
+        demand.isLight && counts.bytes - writtenBackAt >= byteCount
+    }
+
+    mutating func noteWriteBack() { writtenBackAt = counts.bytes }
+
+    /// Has all segments synced soon, so that their files are closed.
+    mutating func release() {
+        lap.release()
+        isReleasing = true
+    }
+
     /// Advances the clock; an idle journal has its segments synced.
     mutating func tick(now: Instant) {
-        demand.tick(now: now, writes: counts.syncs)
+        demand.tick(now: now, writes: counts.syncs, bytes: counts.bytes)
         isStarting = false
         if demand.isIdle { free.isBusy = false }
         lap.tick(now: now)
-        isDue = !full.isEmpty || endsLap || !unreplayed.isEmpty || confirms || clears
+        if full.isEmpty, !endsLap { isReleasing = false }
+        isDue = syncsSegments || endsLap || !unreplayed.isEmpty || confirms || clears
     }
 
     /// Notes a synced write, and ends the lap soon if its segments keep more than `maxOpen` descriptors.
     mutating func noteWrite(of byteCount: Int, maxOpen: Int) {
-        lap.isUnconfirmed = true
+        lap.noteWrite(of: byteCount)
+        if pace != nil, syncsSegments { isDue = true }
         // The margin keeps a few new connections from ending each lap.
         if lap.open.count > maxOpen * 5 / 4 {
-            lap.release()
+            release()
             isDue = true
         }
         counts.syncs += 1

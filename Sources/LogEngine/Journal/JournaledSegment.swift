@@ -26,6 +26,8 @@ final class JournaledSegment: Sendable {
         var lap: (number: UInt64?, keepsFile: Bool) = (nil, false)
         /// Where the bytes of its last entry end.
         var size = 0
+        /// Where its bytes ended when their last write-back was due; nil before the first entry.
+        var writtenBack: Int?
         var isSyncing = false
         /// Whether a sync that has timed out may still run; only a sync with a timeout waits for its result.
         var hasTimedOut = false
@@ -102,6 +104,16 @@ final class JournaledSegment: Sendable {
             }
             state.letGo(of: file)
             return isFirst
+        }
+    }
+
+    /// Whether `range` completes so many new bytes since the last call that returned true.
+    func takeWriteBack(after range: Range<Int>, minBytes: Int) -> Bool {
+        state.withLock { state in
+            let start: Int = state.writtenBack ?? range.lowerBound
+            let isDue: Bool = range.upperBound - start >= minBytes
+            state.writtenBack = isDue ? range.upperBound : start
+            return isDue
         }
     }
 
@@ -194,9 +206,4 @@ struct SegmentGrowth: Sendable {
     let segment: JournaledSegment
     let file: any DiskFile
     let range: Range<Int>
-
-    /// Lets the kernel write the segment after each MiB, since producers wait for the disk while a large sync has it.
-    func startWriteBackIfDue() {
-        if range.lowerBound >> 20 != range.upperBound >> 20 { try? file.startWriteBack() }
-    }
 }

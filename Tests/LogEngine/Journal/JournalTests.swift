@@ -106,6 +106,70 @@ struct JournalTests {
         #expect(test.journal.takeSyncWork()?.journaled.count == 3)
     }
 
+    /// Forty logs whose first lap has just filled its file, under a light load.
+    private func turned() throws -> JournaledLogs {
+        let test = try JournaledLogs(40) { $0.fileBytes = 8 << 20 }
+        try test.appendToAll()
+        test.pass(1_000)
+        for turn in 0..<84 {
+            if turn == 40 { test.pass(1_000) }
+            try test.append(to: turn % 40, bytes: 100_000)
+            test.queue.runRound()
+        }
+        try #require(test.fileSizes.count == 2)
+        while test.queue.runRound() {}
+        return test
+    }
+
+    private func countSynced(_ test: JournaledLogs) -> Int {
+        test.members.dropFirst().count { $0.log.link.segment?.isSynced == true }
+    }
+
+    @Test func `Under a light load a full file's segments are synced during half a lap`() throws {
+        let test = try turned()
+        #expect((1...4).contains(countSynced(test)))
+        for expected in [18...24, 38...39] {
+            for _ in 0..<21 {
+                try test.append(to: 0, bytes: 100_000)
+                while test.queue.runRound() {}
+            }
+            #expect(expected.contains(countSynced(test)))
+        }
+    }
+
+    @Test(arguments: ["pause", "trickle", "release"])
+    func `A full file does not wait for a lap that hardly grows`(reason: String) throws {
+        let test = try turned()
+        switch reason {
+        case "pause": test.pass(1_000, times: 2)
+        case "trickle":
+            for _ in 0..<11 {
+                try test.append(to: 0)
+                test.queue.runRound()
+                test.pass(1_000)
+            }
+        default:
+            test.journal.releaseSegments()
+            test.pass(1)
+        }
+        #expect(countSynced(test) >= 38)
+    }
+
+    @Test(arguments: [(false, 0), (true, 1)])
+    func `Only a light load has small write-backs, one at a time`(isLight: Bool, count: Int) throws
+    {
+        let test = try JournaledLogs(4) { $0.fileBytes = 8 << 20 }
+        try test.appendToAll()
+        if isLight { test.pass(1_000) }
+        for index in 0..<4 { try test.append(to: index, bytes: 70_000) }
+        // The test's own write-back is refused only if the round has made exactly the expected number.
+        test.disk.refuse(Refusal(of: [.writeBack], with: .inputOutput, passing: count, count: 1))
+        test.queue.runRound()
+        #expect(throws: Errno.inputOutput) {
+            try test.disk.open(JournaledLogs.segment(0), .write).startWriteBack()
+        }
+    }
+
     @Test func `Only small writes that make a file larger have zeros behind them`() throws {
         let disk = SimulatedDisk(seed: 1)
         var file = try JournalFile(creating: "file", lap: 1, on: disk)
