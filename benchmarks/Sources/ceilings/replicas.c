@@ -1,6 +1,7 @@
 // The least that three copies of a record take: a leader and two followers, each a process, that fetch as Kafka's do.
 // A record is 1 KiB without any format. Each process appends it to its log, and if records are synced, to a journal
-// that was written in advance. The leader syncs on a second thread, while the followers fetch. No log is ever synced.
+// that was written in advance. The leader syncs on a second thread, while the followers fetch.
+// As in Strom, a log is written back in small pieces, and is synced before the journal overwrites its records.
 #include "ceilings.h"
 
 #include <fcntl.h>
@@ -12,13 +13,15 @@
 #include <sys/prctl.h>
 #include <sys/wait.h>
 
-enum { RECORD = 1024, BLOCK = 4096, MOST = 256, JOURNAL = 8 << 20, FOLLOWERS = 2, INTERVAL_NS = 500000 };
+enum { RECORD = 1024, BLOCK = 4096, PIECE = 64 << 10, JOURNAL = 32 << 20 };
+enum { MOST = 256, FOLLOWERS = 2, INTERVAL_NS = 500000 };
 
 // The files of one process. `journal` is -1 if records are not synced.
 struct replica {
     int log, journal;
     uint8_t *records;
     size_t journal_position;
+    off_t written_back;
 };
 
 // What the leader's two threads share. All counts are of records.
@@ -35,7 +38,7 @@ struct usage {
 static uint64_t least(uint64_t a, uint64_t b) { return a < b ? a : b; }
 
 static struct replica open_replica(const char *directory, int is_synced) {
-    struct replica replica = {fresh_file(directory), -1, aligned_alloc(BLOCK, MOST * RECORD), 0};
+    struct replica replica = {fresh_file(directory), -1, aligned_alloc(BLOCK, MOST * RECORD), 0, 0};
     if (!replica.records)
         die("out of memory");
     memset(replica.records, 'x', MOST * RECORD);
@@ -59,12 +62,23 @@ static void append(const struct replica *replica, uint64_t count) {
 
 static void sync_journal(struct replica *replica, uint64_t count) {
     size_t size = (count * RECORD + BLOCK - 1) / BLOCK * BLOCK;
-    if (replica->journal_position + size > JOURNAL)
+    if (replica->journal_position + size > JOURNAL) {
+        if (fdatasync(replica->log))
+            die("the log: %s", strerror(errno));
         replica->journal_position = 0;
+    }
     if (pwrite(replica->journal, replica->records, size, (off_t)replica->journal_position) < 0 ||
         fdatasync(replica->journal))
         die("the journal: %s", strerror(errno));
     replica->journal_position += size;
+}
+
+// Otherwise the kernel would write the records of many seconds at once, and the journal would wait for all of them.
+static void write_back(struct replica *replica, uint64_t records) {
+    off_t size = (off_t)(records * RECORD / PIECE * PIECE) - replica->written_back;
+    if (size > 0 && sync_file_range(replica->log, replica->written_back, size, SYNC_FILE_RANGE_WRITE))
+        die("sync_file_range: %s", strerror(errno));
+    replica->written_back += size;
 }
 
 // How many records have arrived, after waiting for one.
@@ -81,6 +95,8 @@ static uint64_t receive_records(int fd, uint8_t *records) {
 static void follow(int leader, struct replica replica) {
     for (uint64_t end = 0;;) {
         send_all(leader, &end, sizeof end);
+        if (replica.journal >= 0)
+            write_back(&replica, end);
         uint64_t count = receive_records(leader, replica.records);
         append(&replica, count);
         if (replica.journal >= 0)
@@ -97,6 +113,7 @@ static void *sync_for_leader(void *shared) {
             sync_journal(&leader->replica, count);
             leader->synced += count;
             eventfd_write(leader->done, 1);
+            write_back(&leader->replica, leader->synced);
         }
     }
     return NULL;
