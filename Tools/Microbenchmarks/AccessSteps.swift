@@ -18,12 +18,12 @@ extension Microbenchmarks {
         let reason = "as without an authorizer"
         let wide: Step = produce(
             "Produce to 10 partitions, async, authorized", to: "async", partitions: 10, acks: 1,
-            in: world, allows: 8, because: reason)
+            in: world, allows: 7, because: reason)
         // The indexes of new logs double often. In the steps without an authorizer, earlier steps have filled them.
         _ = try wide.figures(times: 1000)
         return [
             produce(
-                "Produce, async, authorized", to: "async", acks: 1, in: world, allows: 7,
+                "Produce, async, authorized", to: "async", acks: 1, in: world, allows: 5,
                 because: reason),
             wide,
             fetch("Fetch, authorized", partitions: 1, in: world, allows: 15, because: reason),

@@ -17,25 +17,25 @@ extension Microbenchmarks {
 
     /// What a whole Produce allocates is the same for any number of records.
     private static func produces(in world: World) -> [Step] {
-        let request = "the request's three arrays and the answer's two, its bytes and its object"
+        let request = "the request's arrays, and the answer's bytes and object"
         let round = "as above, the wait, the event, and a round of the sync queue"
         return [
-            produce("Produce, async", to: "async", acks: 1, in: world, allows: 7, because: request),
+            produce("Produce, async", to: "async", acks: 1, in: world, allows: 5, because: request),
             produce(
                 "Produce of 150 records, async", to: "async", records: 150, acks: 1, in: world,
-                allows: 7, because: request),
+                allows: 5, because: request),
             produce(
                 "Produce to 10 partitions, async", to: "async", partitions: 10, acks: 1, in: world,
-                allows: 8, because: "as above, and the answer's bytes grow"),
+                allows: 7, because: "as above, the array of the answer, and its bytes grow"),
             produce(
-                "Produce, acks=all, async", to: "async", acks: -1, in: world, allows: 8,
-                because: "as above, and the batches that are waited for"),
+                "Produce, acks=all, async", to: "async", acks: -1, in: world, allows: 5,
+                because: request),
             produce(
-                "Produce, acks=all, sync", to: "sync", acks: -1, in: world, allows: 16,
+                "Produce, acks=all, sync", to: "sync", acks: -1, in: world, allows: 13,
                 because: round),
             produce(
                 "Produce to 10 partitions, acks=all, sync", to: "sync", partitions: 10, acks: -1,
-                in: world, allows: 17, because: round),
+                in: world, allows: 16, because: round),
         ]
     }
 

@@ -11,9 +11,6 @@ package struct TimerToken: Hashable, Sendable {
 /// It is a binary heap that tracks the position of each entry, so that cancelling removes the entry at once. A Produce
 /// request that is answered in a millisecond therefore does not leave its timeout in the heap for thirty seconds.
 package struct Timers<Key>: ~Copyable {
-    /// Names one entry.
-    package typealias Token = TimerToken
-
     private struct Entry {
         var deadline: Instant
         var slot: Int32
@@ -43,15 +40,15 @@ package struct Timers<Key>: ~Copyable {
 
     /// Enters a key that is due at `deadline`.
     @discardableResult
-    package mutating func add(_ key: Key, at deadline: Instant) -> Token {
+    package mutating func add(_ key: Key, at deadline: Instant) -> TimerToken {
         let slot = freeSlots.popLast() ?? makeSlot()
         heap.append(Entry(deadline: deadline, slot: slot, key: key))
         rise(from: heap.count - 1)
-        return Token(slot: slot, generation: slots[Int(slot)].generation)
+        return TimerToken(slot: slot, generation: slots[Int(slot)].generation)
     }
 
     /// Removes an entry; a stale token does nothing.
-    package mutating func cancel(_ token: Token) {
+    package mutating func cancel(_ token: TimerToken) {
         let slot = slots[Int(token.slot)]
         guard slot.generation == token.generation, slot.position >= 0 else { return }
         remove(at: Int(slot.position))

@@ -19,7 +19,7 @@ final class PeerDial {
     /// The address that was tried last.
     private var address: SocketAddress?
     private var attempt: PeerSocket?
-    private var timer: Timers<() -> Void>.Token?
+    private var timer: TimerToken?
     private var isCancelled = false
     private var wasRefused = false
     /// The last failure other than a refused connection.

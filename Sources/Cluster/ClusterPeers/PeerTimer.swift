@@ -8,7 +8,7 @@ final class PeerTimer {
     var action: () -> Void = {}
 
     private let loop: EventLoop
-    private var scheduled: (time: Instant, token: Timers<() -> Void>.Token)?
+    private var scheduled: (time: Instant, token: TimerToken)?
 
     /// A timer is not postponed by less than this, so a busy connection rarely changes it.
     private static let minPostponementMs: Int64 = 100
@@ -19,7 +19,7 @@ final class PeerTimer {
     func fire(by time: Instant) {
         guard time < scheduled?.time ?? .distantFuture else { return }
         cancel()
-        let token: Timers<() -> Void>.Token = loop.schedule(at: time) { [weak self] in
+        let token: TimerToken = loop.schedule(at: time) { [weak self] in
             self?.scheduled = nil
             self?.action()
         }

@@ -166,11 +166,18 @@ extension TopicConfiguration {
     }
 
     /// What the validator must check in this topic's records; nil for nothing.
-    func neededValidation(in image: MetadataImage) -> SchemaValidation? {
+    ///
+    /// Only an input needs the image, which is costly to pass for each request.
+    func neededValidation(in loop: LoopContext) -> SchemaValidation? {
         var needed: SchemaValidation = validation
-        needed.checksRows =
-            checkingTable(in: image) != nil || checkedRows(in: image) != nil
-            || definition.mergeInput != nil && keyedTable(in: image)?.checkedKeyForm != nil
+        if definition.mergeInput == nil {
+            needed.checksRows = definition.checkedRows != nil
+        } else {
+            let image: MetadataImage = loop.image
+            needed.checksRows =
+                checkingTable(in: image) != nil || checkedRows(in: image) != nil
+                || keyedTable(in: image)?.checkedKeyForm != nil
+        }
         return needed.isOn || needed.checksRows ? needed : nil
     }
 }

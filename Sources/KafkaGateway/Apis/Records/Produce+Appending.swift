@@ -102,7 +102,7 @@ extension Produce.Pending {
             if case .refused(let refusal) = terms { throw refusal }
             let replica = try Produce.replica(of: found, asked.index, context)
             let admission: Admission = known ?? Admission(replica.configuration, in: context)
-            known = admission
+            if known == nil { known = admission }
             do throws(ProduceRefusal) {
                 let batch = try ProducedBatch.append(
                     asked.records, in: &frame, to: replica, by: admission, acks: acks, on: terms,

@@ -25,7 +25,7 @@ enum ProducedBatch {
             scaling = topic.definition.state.scaling
             isMerged = topic.definition.isMerged
             isInput = topic.definition.mergeInput != nil
-            validation = topic.neededValidation(in: context.image)
+            validation = topic.neededValidation(in: context.loop)
         }
     }
 
