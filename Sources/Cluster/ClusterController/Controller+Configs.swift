@@ -128,6 +128,17 @@ extension Draft {
         if let lake = new.definition.lake, lake.formats != old.definition.lake?.formats {
             freeTableName(of: topic)
         }
+        if old.definition.isCreatedTable,
+            UncheckedKeys.basis(ofCheckIn: old) != UncheckedKeys.basis(ofCheckIn: new)
+        {
+            noteUncheckedKeys(of: topic)
+        }
+    }
+
+    /// Adds the note ``UncheckedKeys`` to a topic, unless it has it.
+    package mutating func noteUncheckedKeys(of topic: String) {
+        guard image.overrides(of: .topic(topic))[UncheckedKeys.name] == nil else { return }
+        add(.config(ConfigRecord(.topic(topic), name: UncheckedKeys.name, value: "true")))
     }
 
     /// The new values of what is changed; nil where it falls back.

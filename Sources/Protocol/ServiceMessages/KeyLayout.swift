@@ -18,18 +18,35 @@ package struct KeyLayout: Equatable, Sendable {
         case loose
     }
 
+    /// The kinds of records that a search by value can miss.
+    package struct Gaps: OptionSet, Sendable {
+        package let rawValue: UInt8
+
+        /// A record without a key, which has no entry.
+        package static let keyless: Gaps = Gaps(rawValue: 0x80)
+        /// A key in JSON with a number such as `3.0` or `-0`, which has another identity than that whole number.
+        package static let spelledNumber: Gaps = Gaps(rawValue: 0x40)
+        static let all: Gaps = [.keyless, .spelledNumber]
+
+        /// Takes the bits as they are.
+        package init(rawValue: UInt8) { self.rawValue = rawValue }
+    }
+
     package var encoding: KeyEncoding
     /// The hashes that explain the partition of every key, in the order of their declaration.
     package var partitioners: [KeyPartitioner]
+    /// Those that the topic may have had; an index that Strom 0.5 has built rules out none.
+    package var gaps: Gaps
 
     /// The layout of an index without keys.
-    package static let empty: KeyLayout = KeyLayout(.none, KeyPartitioner.allCases)
+    package static let empty: KeyLayout = KeyLayout(.none, KeyPartitioner.allCases, [])
     /// The layout of an index of which nothing is known.
-    package static let unknown: KeyLayout = KeyLayout(.loose, [])
+    package static let unknown: KeyLayout = KeyLayout(.loose, [], .all)
 
-    private init(_ encoding: KeyEncoding, _ partitioners: [KeyPartitioner]) {
+    private init(_ encoding: KeyEncoding, _ partitioners: [KeyPartitioner], _ gaps: Gaps) {
         self.encoding = encoding
         self.partitioners = partitioners
+        self.gaps = gaps
     }
 
     /// Returns what the keys of several leaders have in common.
@@ -39,6 +56,7 @@ package struct KeyLayout: Equatable, Sendable {
             let own: KeyLayout = KeyLayout(answer.keyLayout)
             add(own.encoding)
             partitioners.removeAll { !own.partitioners.contains($0) }
+            gaps.formUnion(own.gaps)
         }
     }
 
@@ -56,19 +74,20 @@ package struct KeyLayout: Equatable, Sendable {
         encoding = spellings[Int(first & 3)]
         partitioners = KeyPartitioner.allCases.enumerated().filter { first & (4 << $0.offset) != 0 }
             .map(\.element)
+        gaps.subtract(Gaps(rawValue: first))
     }
 
-    /// A byte with two bits for the encoding and one for each hash, and then any frame.
+    /// A byte with two bits for the encoding, one for each hash and one for each gap that is ruled out, and then any frame.
     package var bytes: [UInt8] {
-        var hashes: UInt8 = 0
+        var flags: UInt8 = Gaps.all.subtracting(gaps).rawValue
         for (bit, each) in KeyPartitioner.allCases.enumerated() where partitioners.contains(each) {
-            hashes |= 4 << bit
+            flags |= 4 << bit
         }
         return switch encoding {
-        case .loose: [hashes]
-        case .none: [hashes | 1]
-        case .plain: [hashes | 2]
-        case .framed(let frame): [hashes | 3] + frame
+        case .loose: [flags]
+        case .none: [flags | 1]
+        case .plain: [flags | 2]
+        case .framed(let frame): [flags | 3] + frame
         }
     }
 }

@@ -113,6 +113,9 @@ struct IndexCheckpoint: Equatable {
         }
     }
 
+    /// Notes that searches can miss a record in these ways.
+    mutating func note(_ gaps: KeyLayout.Gaps) { layout.gaps.formUnion(gaps) }
+
     /// What lookups may rely on, now that the topic has so many partitions.
     func layout(inPartitions count: Int) -> KeyLayout {
         var known: KeyLayout = layout

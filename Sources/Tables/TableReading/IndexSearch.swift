@@ -126,12 +126,14 @@ final class IndexSearch {
         // A field's value can turn out to be common, and then all lookups so far were in vain.
         let maxListed: Int = min(max(Self.minListed, keysPerScan / 4), KeyCondition.maxKeys)
         var listedCount: Int = 0
-        let finder: KeyFinder = KeyFinder(in: table) { pattern, _ in
+        let finder: KeyFinder = KeyFinder(in: table) { [condition] pattern, _ in
             var request: LookUpKeysRequest = pattern
             request.partitions = [page.partition]
             let answer: LookUpKeysResponse = try page.ask(request)
             listedCount += answer.keys.count
-            guard listedCount <= maxListed else { throw NeedsScan() }
+            guard listedCount <= maxListed, answer.undecodableCount == 0,
+                condition?.missesRows(in: KeyLayout(answer.keyLayout)) == false
+            else { throw NeedsScan() }
             return [answer]
         }
         var hits: [Int64: Hit] = [:]
@@ -183,8 +185,7 @@ final class IndexSearch {
             guard terms.count <= maxListed, log.upperBound == snapshot else { throw NeedsScan() }
             for part in terms.inRequests { try finder.reader.find(Array(part), in: field, keep) }
             // The index enters only stable records, so it was not ahead of the snapshot if the log still is not.
-            guard finder.reader.undecodableCount == 0, try page.logRange().upperBound == snapshot
-            else { throw NeedsScan() }
+            guard try page.logRange().upperBound == snapshot else { throw NeedsScan() }
         }
         return hits.values.sorted { $0.offset < $1.offset }
     }

@@ -9,6 +9,7 @@ import RecordText
 import RowPages
 import SchemaClient
 import SchemaFormats
+import ServiceMessages
 
 /// What to ask the key index for, to find all rows that can pass a filter.
 ///
@@ -28,10 +29,15 @@ enum KeyCondition {
 
     /// Nil if the filter fixes neither the whole key nor an indexed field.
     init?(_ filter: ColumnFilter, of table: OpenTable) throws {
-        let twins: [Int: Int] = try table.checkedTwins()
+        let twins: [Int: Int] = table.checkedTwins
         let split: Set<String> = Set(table.columns.splitFields.flatMap(\.columns))
+        // A reader of twins gets the value's column where the key has none, and an error where the two differ.
+        let joined: [Int] = table.repeatedKeyFields.filter {
+            twins[$0.key.id] == nil
+                && table.query.twins.contains(ColumnName(steps: [$0.value.name]))
+        }.map(\.key.id)
         func fixed(_ name: String, _ column: Column) -> [JSON]? {
-            guard !split.contains(name) else { return nil }
+            guard !split.contains(name), !joined.contains(column.id) else { return nil }
             let ids: [Int] = [column.id, twins[column.id] ?? column.id]
             return filter.fixedValues(ofField: ids)?.compactMap { $0.json(in: column) }
         }
@@ -57,6 +63,17 @@ enum KeyCondition {
         }
     }
 
+    /// Whether an index with this layout may lack a row that meets the condition.
+    func missesRows(in layout: KeyLayout) -> Bool {
+        switch self {
+        case .bytes: false
+        case .values(let keys, _, _):
+            layout.encoding == .loose && layout.gaps.contains(.spelledNumber)
+                && keys.first?.contains { $0.string == nil } == true
+        case .terms: layout.gaps.contains(.keyless)
+        }
+    }
+
     private static func ofWholeKey(in table: OpenTable, _ fixed: (String, Column) -> [JSON]?) throws
         -> KeyCondition?
     {
@@ -73,7 +90,7 @@ enum KeyCondition {
         }
         let names: [String] = columns.map(\.name)
         let isPlain: Bool = columns.allSatisfy { [.long, .string].contains($0.column.kind) }
-        if table.hasExactKeys,
+        if table.hasCheckedKeys,
             let stored = StoredKeyForm(table.configuration.definition.checkedKeyForm),
             let form = stored.form, !form.isInHeader
         {
@@ -114,12 +131,9 @@ enum KeyCondition {
     private static func ofField(in table: OpenTable, _ fixed: (String, Column) -> [JSON]?) throws
         -> KeyCondition?
     {
-        // Only a compacted topic refuses records without a key, which are rows that the index lacks. Mapping 1 has times as numbers.
-        guard table.configuration.isCompacted, table.columns.mapping > 1 else { return nil }
-        let filled: [Int] =
-            table.omissibleKeyFields.map(\.value.id)
-            + (table.query.twins.isEmpty || table.hasExactKeys
-                ? [] : table.repeatedKeyFields.map(\.key.id))
+        // Mapping 1 has times as numbers.
+        guard table.columns.mapping > 1 else { return nil }
+        let filled: [Int] = table.omissibleKeyFields.map(\.value.id)
         for (name, field, column) in table.indexedColumns {
             // The column `value` may hold a whole value instead of a field.
             guard column.kind.isListable, !filled.contains(column.id), name != "value",
@@ -142,12 +156,15 @@ enum KeyCondition {
 }
 
 extension OpenTable {
+    /// Whether the table has refused every record that breaks the rules for its keys, ever since it was created.
+    fileprivate var hasCheckedKeys: Bool {
+        overrides[UncheckedKeys.name] == nil && UncheckedKeys.basis(ofCheckIn: configuration) != nil
+    }
+
     /// By the id of a field of the key, that of the value's column in which the table has refused any other value.
-    fileprivate func checkedTwins() throws -> [Int: Int] {
-        // The check leaves out masked columns, and a sum in a merged row is not what its changes had.
-        guard hasExactKeys,
-            try MaskedColumns(of: self).ids.isDisjoint(with: columns[.key].map(\.id))
-        else { return [:] }
+    fileprivate var checkedTwins: [Int: Int] {
+        guard hasCheckedKeys else { return [:] }
+        // A sum in a merged row is not what its changes had.
         let apart: Set<String> = Set(
             configuration.definition.sums + columns.splitFields.flatMap(\.columns))
         return Dictionary(

@@ -57,7 +57,20 @@ import Testing
         #expect(
             IndexCheckpoint(checkpoint.bytes.dropLast(6))?.layout(inPartitions: 1000) == .unknown)
         unsafe checkpoint.note(key.span.bytes, .plain, in: 0, of: 1000)
+        checkpoint.note([.keyless, .spelledNumber])
         #expect(checkpoint.layout(inPartitions: 1000) == .unknown)
+    }
+
+    @Test(arguments: [[], .keyless, .spelledNumber] as [KeyLayout.Gaps])
+    func `the gaps of an index are stored, and one of Strom 0.5 may have any`(gaps: KeyLayout.Gaps)
+    {
+        var checkpoint = IndexCheckpoint(IndexDefinition([], keepsChanges: false))
+        checkpoint.note(gaps)
+        var bytes = checkpoint.bytes
+        #expect(IndexCheckpoint(bytes)?.layout(inPartitions: 1).gaps == gaps)
+        // That release has used five bits of the layout's byte.
+        bytes[bytes.count - 5] &= 0x1f
+        #expect(IndexCheckpoint(bytes)?.layout(inPartitions: 1).gaps == [.keyless, .spelledNumber])
     }
 
     @Test(arguments: [.loose, .framed([0, 0, 0, 0, 4])] as [KeyLayout.KeyEncoding])

@@ -20,6 +20,8 @@ package enum TopicReport: Sendable {
     case hash(KeyPartitioner)
     /// The form that a table's first key has, or that all its keys have.
     case keyForm(String)
+    /// A table is about to take a record whose key this broker cannot check.
+    case uncheckedKeys
     /// The topic's subject shows that it is a created table, although it lacks the mark.
     case unmarkedTable(keepsRetention: Bool)
     /// No created table lacks its mark.
@@ -44,6 +46,7 @@ package enum TopicReport: Sendable {
         case Self.keyFormName:
             guard let value else { return nil }
             self = .keyForm(value)
+        case UncheckedKeys.name: self = .uncheckedKeys
         case Self.tableName where value == "false": self = .allTablesMarked
         case Self.tableName: self = .unmarkedTable(keepsRetention: value == "retention")
         default: return nil
@@ -59,6 +62,7 @@ package enum TopicReport: Sendable {
             config = (Self.versionName, "\(id) \(version.text)")
         case .hash(let hash): config = (Self.hashName, hash.rawValue)
         case .keyForm(let text): config = (Self.keyFormName, text)
+        case .uncheckedKeys: config = (UncheckedKeys.name, "true")
         case .unmarkedTable(let keepsRetention):
             config = (Self.tableName, keepsRetention ? "retention" : "true")
         case .allTablesMarked: config = (Self.tableName, "false")
@@ -127,6 +131,7 @@ extension Controller {
                     if id == known.id { draft.store(rows, of: known) }
                 case .hash(let hash): draft.imply(hash: hash.rawValue, for: known)
                 case .keyForm(let text): draft.note(keyForm: text, of: known)
+                case .uncheckedKeys: draft.noteUncheckedKeys(of: topic)
                 case .unmarkedTable(let keeps): draft.markTable(known, keepsRetention: keeps)
                 case .allTablesMarked: draft.setHasUnmarkedTables(false)
                 }

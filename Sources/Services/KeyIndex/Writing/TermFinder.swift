@@ -23,6 +23,8 @@ final class TermFinder {
     private(set) var looseIdentity: [UInt8]?
     /// How that key was encoded.
     private(set) var encoding: KeyLayout.KeyEncoding = .none
+    /// How a search can miss the last record.
+    private(set) var gaps: KeyLayout.Gaps = []
 
     private struct PartFields {
         let part: RecordPart
@@ -60,10 +62,13 @@ final class TermFinder {
         looseIdentity = nil
         overflowStart = nil
         terms.removeAll()
+        gaps = .keyless
         guard let key = record.key else { return }
+        gaps = []
         encoding = .plain
         if let identity = try keys.identity(of: key, in: record) {
             encoding = keys.isExact ? .framed(keys.form.frame) : .loose
+            if keys.form.isJSON, Self.hasSpelledNumber(identity) { gaps = .spelledNumber }
             terms.add(identity: identity)
             if let logicalKey = keys.converter?.logicalKey(of: identity) {
                 terms.add(identity: logicalKey)
@@ -83,6 +88,28 @@ final class TermFinder {
         }
         if !inKeys.numbers.isEmpty { try read(inKeys, in: key, of: record) }
         if !inValues.numbers.isEmpty { try read(inValues, in: bytes, of: record) }
+    }
+
+    /// Whether an identity has a number with a fraction or an exponent, or a negative zero.
+    private static func hasSpelledNumber(_ identity: [UInt8]) -> Bool {
+        var isInText: Bool = false
+        var last: Unicode.Scalar = " "
+        // A zero ends the name of the key's type.
+        for byte in identity[(identity.lastIndex(of: 0) ?? 0)...] {
+            let next: Unicode.Scalar = Unicode.Scalar(byte)
+            switch (last, next, isInText) {
+            case ("\\", _, true):
+                last = " "
+                continue
+            case (_, "\"", _): isInText.toggle()
+            case ("0"..."9", ".", false), ("0"..."9", "e", false), ("0"..."9", "E", false),
+                ("-", "0", false):
+                return true
+            default: break
+            }
+            last = next
+        }
+        return false
     }
 
     /// Leaves out the posting of the last record's identity, unless lookups need it.

@@ -416,6 +416,7 @@ final class TopicIndexer {
                     finder.omitPosting(of: key, &checkpoint.identityPostings)
                 }
             }
+            checkpoint.note(finder.gaps)
             return take(record, header, finder.terms)
         }
         guard lacksSchema else { return next }

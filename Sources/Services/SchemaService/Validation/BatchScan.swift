@@ -22,6 +22,8 @@ struct BatchScan: ~Copyable {
         case large
         /// The next key passes only when its table has stored this form.
         case keyForm(String)
+        /// The records pass only when their table has the note `UncheckedKeys`.
+        case uncheckedKeys
     }
 
     /// What has become of a batch in earlier passes.

@@ -68,7 +68,24 @@ final class RowChecks: Sendable {
                 known, of: batch.topicID,
                 byteCount: known.suppliers.reduce(own) { $0 + $1.shrink() })
         }
+        if batch.keyedTable?.checkedKeyForm != nil,
+            !compares(keysIn: known.check, beside: masks(for: batch, broker)),
+            broker.image.overrides(of: .topic(batch.topicName))[UncheckedKeys.name] == nil
+        {
+            throw hasCaughtUp ? .uncheckedKeys : .behind
+        }
         return try body(known.check)
+    }
+
+    /// Whether a check compares the columns of each key with those of its value; it leaves out masked ones.
+    private func compares(keysIn check: RecordCheck, beside masks: [FieldMask]) -> Bool {
+        guard let key = check.keyColumn, !check.lacksSchema else { return false }
+        return !masks.map(\.path).contains { path in
+            path[0] == RecordPart.key.rawValue
+                || path[0] == RecordPart.value.rawValue
+                    && (path.count == 1 || path[1] == "*"
+                        || key.parts.contains { $0.sourceNames.contains(path[1]) })
+        }
     }
 
     private func newCheck(

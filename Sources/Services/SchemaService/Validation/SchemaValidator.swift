@@ -43,7 +43,7 @@ package final class SchemaValidator: Sendable {
     package static let timeoutMs: Int64 = 10_000
     /// How long a batch waits for a leader of `_schemas`, as a read of the registry does.
     private static let leaderMs: Int64 = 5000
-    /// After this time, the form of a table's keys is proposed again.
+    /// After this time, a report about a table is sent again.
     private static let reportMs: Int64 = 500
     /// How long a batch may keep a thread before other topics get it.
     private static let timeSliceMs: Int64 = 100
@@ -126,6 +126,14 @@ package final class SchemaValidator: Sendable {
                 case .large: add(attempt)
                 case .keyForm(let form):
                     withExtendedLifetime(broker) { store(form, of: check.topicName, for: attempt) }
+                case .uncheckedKeys:
+                    withExtendedLifetime(broker) {
+                        report(.uncheckedKeys, of: check.topicName, for: attempt) {
+                            [table = check.topicName, attempt] in
+                            $0.overrides(of: .topic(table))[UncheckedKeys.name] == nil
+                                ? nil : attempt
+                        }
+                    }
                 case .late: break
                 }
             }
@@ -189,23 +197,28 @@ package final class SchemaValidator: Sendable {
     ///
     /// No key is acknowledged before its form is stored, so of two first writers that differ, one is refused.
     private func store(_ form: String, of table: String, for attempt: Attempt) {
+        report(.keyForm(form), of: table, for: attempt) { image in
+            var next: Attempt = attempt
+            next.keyForm = image.topics[table]?.definition.keyForm
+            // This image can be older than the one with which the batch came.
+            return next.keyForm?.utf8.count ?? 0 > attempt.keyForm?.utf8.count ?? 0 ? next : nil
+        }
+    }
+
+    /// Repeats a report to the controller until `next` finds its effect in the metadata, and goes on with the attempt that it returns.
+    private func report(
+        _ report: TopicReport, of table: String, for attempt: Attempt,
+        until next: @escaping @Sendable (MetadataImage) -> Attempt?
+    ) {
         let end: Instant = attempt.start.advanced(byMilliseconds: Self.timeoutMs)
         runner.startHere { [self] in
-            var next: Attempt = attempt
-            while next.keyForm == attempt.keyForm {
-                let now: Instant = runner.now
-                guard now < end, attempt.check != nil else { return }
-                runner.broker.report(.keyForm(form), of: table)
+            while case let now = runner.now, now < end, attempt.check != nil {
+                runner.broker.report(report, of: table)
                 try await runner.wait(during: now..<now.advanced(byMilliseconds: Self.reportMs)) {
-                    // This image can be older than the one with which the batch came.
-                    guard let stored = runner.broker.image.topics[table]?.definition.keyForm,
-                        stored.utf8.count > attempt.keyForm?.utf8.count ?? 0
-                    else { return false }
-                    next.keyForm = stored
-                    return true
+                    next(runner.broker.image) != nil
                 }
+                if let found = next(runner.broker.image) { return add(found) }
             }
-            add(next)
         }
     }
 
