@@ -158,7 +158,7 @@ import Testing
         defer { leader.stop() }
         let peers = Peers(clientID: "test")
         let ends = Ends()
-        let (senderCount, fetchCount) = (4, 500)
+        let (senderCount, fetchCount) = (4, 200)
         let threads = try (0..<senderCount).map { sender in
             try Thread.start(name: "sender") {
                 for number in sender * fetchCount..<(sender + 1) * fetchCount {

@@ -14,17 +14,17 @@ final class ScriptedPeer: Sendable {
     init(_ script: @escaping @Sendable (ScriptedConnection) throws -> Void) throws {
         listener = try Socket.listening(on: SocketAddress(ip: .loopback4, port: 0))
         address = PeerAddress(host: "127.0.0.1", port: try listener.localAddress().port)
-        _ = try Thread.start(name: "scripted-peer") { [self] in
+        try Thread.start(name: "scripted-peer") { [self] in
             var number = 0
             while let accepted = try? accept() {
                 let index = number
                 number += 1
-                _ = try? Thread.start(name: "scripted-line") {
+                try? Thread.start(name: "scripted-line") {
                     let socket = Socket(FileDescriptor(owning: accepted))
                     try? script(ScriptedConnection(socket, number: index))
-                }
+                }.detach()
             }
-        }
+        }.detach()
     }
 
     /// A port of the loopback interface where nobody listens.
