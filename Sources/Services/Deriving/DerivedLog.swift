@@ -72,8 +72,12 @@ final class DerivedLog {
         return true
     }
 
-    /// Whether its replica still leads in its epoch, and ends where it does.
-    var isCurrent: Bool { replica.leaderEnds.map { $0.epoch == epoch && $0.end == end } ?? false }
+    /// Whether its replica still leads in its epoch, ends where it does, and has committed no more.
+    var isCurrent: Bool {
+        replica.leaderEnds.map {
+            $0.epoch == epoch && $0.end == end && $0.highWatermark == committedEnd
+        } ?? false
+    }
 
     /// Whether each key's latest row is a recent one or committed.
     var knowsOldRows: Bool { unknownEnd <= committedEnd }

@@ -15,6 +15,7 @@ package import Telemetry
 /// |---|---|---|
 /// | ``SourceFollower`` | the leaders of derived partitions | reads their sources, and appends what follows from them |
 /// | ``SourceReader`` | the leaders of the sources | answers those reads |
+/// | ``FollowerSleep`` | the leaders of merged tables | lets a follower rest while it is idle or stuck |
 /// | ``IdleLinks`` | the leaders of merged tables | wakes the followers that have nothing to do |
 /// | ``TableControl`` | the controller | moves a rescaling from phase to phase, and resumes merging |
 ///

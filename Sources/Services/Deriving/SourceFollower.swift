@@ -1,6 +1,5 @@
 import ClusterBroker
 import ClusterMetadata
-import ClusterPeers
 import ClusterReplication
 import Configuration
 import KafkaMessages
@@ -17,28 +16,13 @@ import Telemetry
 /// In each round it reads a page of every source from its derived log's end on, and appends what follows from that. An
 /// append counts only if the log still ends where the page begins, so each record of a source is applied exactly once.
 ///
-/// A merged table makes rounds only while it has work that depends on time. Then it sleeps until something changes.
+/// Between the rounds of a merged table that is idle or stuck lies a ``FollowerSleep``.
 final class SourceFollower {
     private typealias Report = ControlTableRequest.Reports
 
-    /// A partition in one round.
-    private struct Turn {
-        let partition: Derivation.Partition
-        let log: DerivedLog
-        var report: Report
-        /// What its scan has found in this round; nil if that has read nothing.
-        var expired: [ExpiryScan.Row]?
-
-        /// Whether the source has had nothing more, and has learned that all is committed.
-        var isSettled: Bool {
-            expired == nil && !report.isStopped && report.problem == nil
-                && (0...log.end.rawValue).contains(report.sourceEnd)
-                && report.committedEnd == log.end.rawValue
-        }
-    }
-
     private let link: SourceLink
-    private let connection: ConnectionKey.Purpose
+    private let source: SourceConnection
+    private let sleep: FollowerSleep
     private let runner: ServiceRunner
     private let idle: IdleLinks
     private let context: DerivingContext
@@ -58,10 +42,6 @@ final class SourceFollower {
     ///
     /// A rescaling asks more often, because its switch waits for the reports.
     private static let waitMs: (merging: Int32, copying: Int32) = (SourceReader.waitMs.usual, 50)
-    /// The longest sleep beside the sources; one that needs a connection ends sooner, to find out whether that still works.
-    private static let maxSleepMs: Int64 = 600_000
-    /// A read from another broker fails if its answer is this late.
-    private static let timeoutMs: Int64 = 4500
     /// No more is read while so much is not committed.
     private static let maxUncommittedBytes: Int = 16 << 20
     /// A table that has had no change for so long gives up its recent rows.
@@ -71,7 +51,8 @@ final class SourceFollower {
 
     init(_ link: SourceLink, connection: Int, _ idle: IdleLinks, _ context: DerivingContext) {
         self.link = link
-        self.connection = .derivation(connection)
+        source = SourceConnection(link, number: connection, idle.waits)
+        sleep = FollowerSleep(source, idle, context)
         runner = idle.waits.runner
         self.idle = idle
         self.context = context
@@ -99,71 +80,19 @@ final class SourceFollower {
             let hasAdvanced: Bool = try await proceed(&turns, of: derivation)
             if hasAdvanced { advancedAt = runner.now }
             conclude(turns, of: derivation, among: partitions)
-            let idleMs: Int64 =
-                turns.count == partitions.count ? idleMs(after: turns, of: derivation) : 0
-            hasSlept = idleMs > Self.waitMs.merging
+            let sleepMs: Int64? = sleep.lengthMs(
+                after: turns, among: partitions, of: derivation, hasAdvanced: hasAdvanced,
+                hasTimedWork: enteredBytes > 0 || merger.hasUnsavedSkips)
+            hasSlept = sleepMs != nil
             try await runner.yield()
-            if hasSlept {
-                try await sleep(forMs: idleMs, after: turns, of: derivation, seeing: marks)
+            if let sleepMs {
+                try await sleep.wait(forMs: sleepMs, after: turns, of: derivation, seeing: marks) {
+                    _ = try await merger.prepare([], of: derivation)
+                    conclude(turns, of: derivation, among: partitions)
+                }
             } else if !hasAdvanced, turns.allSatisfy({ $0.expired == nil }) {
                 try await runner.sleep(until: begun.advanced(byMilliseconds: Self.retryMs))
             }
-        }
-    }
-
-    /// Returns how long further rounds would do nothing, unless something changes.
-    private func idleMs(after turns: [Turn], of derivation: Derivation) -> Int64 {
-        guard derivation.attempt == nil, enteredBytes == 0, !merger.hasUnsavedSkips,
-            turns.allSatisfy(\.isSettled)
-        else { return 0 }
-        let maxMs: Int64 =
-            link.broker == runner.broker.nodeID ? Self.maxSleepMs : Int64(SourceReader.waitMs.idle)
-        return turns.reduce(maxMs) { limitMs, turn in
-            turn.log.expiry?.restMs(
-                atMost: limitMs, in: turn.log, of: derivation.topic, by: context)
-                ?? limitMs
-        }
-    }
-
-    /// Waits until a source has news, a replica or the metadata of the table has changed, or the time is up.
-    ///
-    /// A source on another broker gets a read that waits as long. Its answer only ends the sleep, and the next round reads again.
-    private func sleep(
-        forMs idleMs: Int64, after turns: [Turn], of derivation: Derivation,
-        seeing marks: IdleLinks.Marks
-    ) async throws {
-        let sleeper: IdleLinks.Sleeper = IdleLinks.Sleeper(derivation)
-        idle.enter(sleeper, of: link)
-        defer { idle.enter(nil, of: link) }
-        let request: ReadSourceRequest = request(
-            for: turns, of: derivation, maxWaitMs: Int32(idleMs))
-        let reader: SourceReader? =
-            link.broker == runner.broker.nodeID ? SourceReader(request, idle.waits) : nil
-        if reader == nil {
-            ask(request) { [weak waits = idle.waits] _ in
-                sleeper.isAnswered.withLock { $0 = true }
-                waits?.wake([ObjectIdentifier(sleeper)])
-            }
-        }
-        let end: Instant = runner.next(idleMs + (reader == nil ? Self.timeoutMs : 0)).upperBound
-        let replicas: [Replica] =
-            turns.map(\.log.replica) + (reader?.replicas.compactMap(\.self) ?? [])
-        func isOver() -> Bool {
-            reader?.hasNews == true || sleeper.isAnswered.withLock { $0 }
-                || !turns.allSatisfy(\.log.isCurrent) || sleeper.isOutdated(by: runner.broker.image)
-                || derivation.topic.definition.expiresRows
-                    && idle.marks(on: runner.broker).jumpCount != marks.jumpCount
-        }
-        var revision: Int? = marks.revision
-        while true {
-            try await idle.waits.wait(for: replicas, or: ObjectIdentifier(sleeper), before: end) {
-                isOver() || idle.marks(on: runner.broker).revision != revision
-            }
-            guard runner.now < end, !isOver() else { return }
-            // New schemas concern only the alerts, and a round would cost the connection of the read that waits.
-            revision = idle.marks(on: runner.broker).revision
-            _ = try await merger.prepare([], of: derivation)
-            conclude(turns, of: derivation, among: turns.map(\.partition))
         }
     }
 
@@ -245,48 +174,15 @@ final class SourceFollower {
         }
     }
 
-    private func request(for turns: [Turn], of derivation: Derivation, maxWaitMs: Int32)
-        -> ReadSourceRequest
-    {
-        var request: ReadSourceRequest = .init(
-            topicId: derivation.source.id, firstEpoch: derivation.firstEpoch)
-        request.maxWaitMs = maxWaitMs
-        request.partitions = turns.map { turn in
-            ReadSourceRequest.Partitions(
-                index: turn.partition.sourceIndex, leaderEpoch: turn.report.sourceEpoch,
-                offset: min(turn.log.end, turn.log.check?.next ?? turn.log.end).rawValue,
-                committedEnd: turn.report.committedEnd,
-                rowBytes: Int32(clamping: turn.log.rowBytes),
-                expired: turn.expired ?? [])
-        }
-        return request
-    }
-
-    private func ask(
-        _ request: ReadSourceRequest, _ done: @escaping @Sendable (ReadSourceResponse?) -> Void
-    ) {
-        runner.broker.askBroker(
-            link.broker, request, over: connection,
-            timeoutMs: Int64(max(request.maxWaitMs, Self.waitMs.merging)) + Self.timeoutMs
-        ) { done(try? $0.get()) }
-    }
-
     private func read(for turns: [Turn], of derivation: Derivation) async throws
         -> [ReadSourceResponse.Partitions]?
     {
         let isComplete: Bool = derivation.attempt == nil && turns.count == sourceEnds.count
         // Further pages or partitions may be due.
         let isHurried: Bool = hasSlept || turns.contains { $0.expired != nil }
-        let request: ReadSourceRequest = request(
+        return try await source.read(
             for: turns, of: derivation,
             maxWaitMs: isHurried ? 0 : isComplete ? Self.waitMs.merging : Self.waitMs.copying)
-        let response: ReadSourceResponse? =
-            if link.broker == runner.broker.nodeID {
-                try await SourceReader(request, idle.waits).answer()
-            } else {
-                try await runner.result { ask(request, $0) }
-            }
-        return response?.partitions.count == turns.count ? response?.partitions : nil
     }
 
     /// Notes what a source has said, and returns whether the derived log can go on with its page.

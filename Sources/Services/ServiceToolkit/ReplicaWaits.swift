@@ -45,7 +45,7 @@ package final class ReplicaWaits: Sendable {
     private let listener: ReplicaListener
 
     /// A wait of at most this time ends by the broker's timer, and a longer one by ``endOverdue()``.
-    private static let maxTimedMs: Int64 = 1000
+    private static let maxTimedMs: Int64 = 500
 
     package init(_ runner: ServiceRunner) {
         let table: Lock<Table> = Lock(Table())
