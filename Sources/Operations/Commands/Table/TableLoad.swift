@@ -247,15 +247,9 @@ struct TableLoad: ParsableCommand {
             load.isNew
             ? (replaces ? "replace" : "create", .object(definition(of: load, replaces: replaces)))
             : ("widen", .array(load.neededColumns.map(\.declaration)))
-        do {
-            _ = try prepare(for: load, by: api, replaces: replaces)
-            try load.forEachRow { try rows.add($0, line: $1) }
-            try rows.flush()
-        } catch {
-            let failure: Failure? = (error as? TableApi.Refusal)?.failure ?? error as? Failure
-            guard failure?.sentence.hasSuffix("is not known here") == true else { throw error }
-            Notice.print("warning: the broker is too old to check the rows without writing them")
-        }
+        _ = try prepare(for: load, by: api, replaces: replaces)
+        try load.forEachRow { try rows.add($0, line: $1) }
+        try rows.flush()
     }
 
     /// Creates or widens the table for the file's rows, and returns the broker's answer; a dry run only asks.

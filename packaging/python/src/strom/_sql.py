@@ -61,7 +61,7 @@ def sql(url: Optional[str] = None, query: str = "", *, parameters: Union[None, S
                 database.register(topic, read(url, topic, filter=condition, **options))
             except ApiError as error:
                 # The filter is beyond a limit of the broker.
-                if not condition or error.status not in (400, 405, 413):
+                if not condition or error.status not in (400, 413):
                     raise
                 database.register(topic, read(url, topic, **options))
         try:

@@ -44,7 +44,7 @@ public final class PageReader {
     }
 
     /** The statuses with which a broker refuses a filter that is beyond its limits. */
-    private static final Set<Integer> REFUSALS_OF_FILTERS = Set.of(400, 405, 413);
+    private static final Set<Integer> REFUSALS_OF_FILTERS = Set.of(400, 413);
 
     private final RowScan scan;
     private final Api api;
