@@ -69,16 +69,20 @@ struct FollowedSettings {
     mutating func compareAgain(_ name: String) { compared[name] = nil }
 
     /// Changes the settings of a copy that differ from those that were read.
-    mutating func follow(_ name: String, _ settings: Reading, _ notify: (String) -> Void)
+    mutating func follow(
+        _ name: String, _ settings: Reading, _ fed: FedCopies, _ notify: (String) -> Void
+    )
         throws(ClientError)
     {
-        if settings.due.contains(name) { try compare(name, settings, notify) }
+        if settings.due.contains(name) { try compare(name, settings, fed, notify) }
         if let original = settings.validation.found[name] {
             try MirrorSide.new.needing("ALTER_CONFIGS on topic \(name)") {
                 () throws(ClientError) in
                 let changes: MirroredValidation.Changes = MirroredValidation.changes(
                     from: try settings.standby.configs.of(name), to: original)
-                if !changes.isEmpty { try target.change(.topic(name), changes) }
+                guard !changes.isEmpty else { return }
+                try fed.check(beforeWriting: name)
+                try target.change(.topic(name), changes)
             }
         }
     }
@@ -89,7 +93,7 @@ struct FollowedSettings {
     }
 
     private mutating func compare(
-        _ name: String, _ read: Reading, _ notify: (String) -> Void
+        _ name: String, _ read: Reading, _ fed: FedCopies, _ notify: (String) -> Void
     )
         throws(ClientError)
     {
@@ -99,6 +103,7 @@ struct FollowedSettings {
         let present: [MirroredSettings.Config] = try read.copies.of(name)
         let changes: [DeletionDelay.Change] = delay.due(
             settings.changes(from: present), of: name, with: present, notify)
+        if !changes.isEmpty { try fed.check(beforeWriting: name) }
         // ALTER_CONFIGS implies DESCRIBE_CONFIGS, so only that right is named.
         differences[name] = try MirrorSide.new.needing("ALTER_CONFIGS on topic \(name)") {
             () throws(ClientError) in

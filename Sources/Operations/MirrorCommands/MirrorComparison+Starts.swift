@@ -1,3 +1,4 @@
+import Encoding
 import KafkaClient
 import KafkaMessages
 import KafkaProtocol

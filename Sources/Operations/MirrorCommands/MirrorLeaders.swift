@@ -1,6 +1,7 @@
 import Bytes
 import ClusterMetadata
 import Commands
+import Encoding
 import KafkaClient
 import KafkaMessages
 import KafkaProtocol

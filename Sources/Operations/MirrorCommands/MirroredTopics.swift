@@ -110,7 +110,7 @@ struct MirroredTopics {
                 if let obstacle = try obstacle(
                     to: topic, copy: present[name], options, standby, origin)
                 {
-                    leaveOut(name, try deleteIfReset(present[name], obstacle, standby), notify)
+                    leaveOut(name, try deleteIfReset(present[name], obstacle, standby, fed), notify)
                     continue
                 }
                 let own: [String] =
@@ -126,14 +126,14 @@ struct MirroredTopics {
                     }
                     continue
                 } else {
-                    entry.topicId = try create(name, like: topic, settings, notify)
+                    entry.topicId = try create(name, like: topic, settings, fed, notify)
                     if topic.isMerged {
                         present[topic.writtenName] = try target.topic(
                             topic.writtenName, fresh: true)
                     }
                 }
             } catch {
-                guard error.isAnswer else { throw error }
+                guard error.concernsOneTopic else { throw error }
                 let reason: String = "topic \(name) is not copied: \(error.message)"
                 leaveOut(name, (.stopped, standby.copy(name, of: origin), reason), notify)
                 continue
@@ -141,7 +141,7 @@ struct MirroredTopics {
             let copy: MirrorCheckpoints.Copy =
                 standby.copies[name] ?? .init(id: entry.topicId, lossCounts: [])
             findings[name] = (.waiting, copy, "")
-            if try !follow(topic, with: present[name], settings, notify) {
+            if try !follow(topic, with: present[name], settings, fed, notify) {
                 entry.partitionCount = Int32(present[name]?.partitions.count ?? 0)
                 leaveOut(name, (.stopped, copy, followed.differences[name]?.first ?? ""), notify)
             }
@@ -155,7 +155,7 @@ struct MirroredTopics {
     /// Deletes the copy of a topic that a reset of its application has replaced; the next update makes it anew.
     private mutating func deleteIfReset(
         _ copy: MetadataResponse.Topics?, _ finding: MirrorCheckpoints.Finding,
-        _ standby: StandbyState
+        _ standby: StandbyState, _ fed: FedCopies
     ) throws(ClientError) -> MirrorCheckpoints.Finding {
         guard finding.state == .replaced, let copy, let name = copy.name,
             try StreamsTopics.wasReset(name, in: source, target: target, standby)
@@ -164,6 +164,7 @@ struct MirroredTopics {
         guard followed.delay.hold(["\(copy.topicId)"], of: name).isEmpty else {
             return (.replaced, finding.copy, reset + " after --delay-deletions")
         }
+        try fed.check(beforeWriting: name)
         try MirrorSide.new.needing("DELETE on topic \(name)") { () throws(ClientError) in
             try target.deleteTopic(name, id: copy.topicId)
         }
@@ -272,21 +273,22 @@ struct MirroredTopics {
     /// The partitions that it has are copied even if a cluster refuses these requests.
     private mutating func follow(
         _ topic: MetadataResponse.Topics, with copy: MetadataResponse.Topics?,
-        _ settings: FollowedSettings.Reading,
+        _ settings: FollowedSettings.Reading, _ fed: FedCopies,
         _ notify: (String) -> Void
     ) throws(ClientError) -> Bool {
         let name: String = topic.name ?? ""
         var isWhole: Bool = copy?.partitions.count ?? .max >= topic.partitions.count
         do throws(ClientError) {
             if !isWhole {
+                try fed.check(beforeWriting: name)
                 try MirrorSide.new.needing("ALTER on topic \(name)") { () throws(ClientError) in
                     try target.addPartitions(to: name, count: Int32(topic.partitions.count))
                 }
                 isWhole = true
             }
-            try followed.follow(name, settings, notify)
+            try followed.follow(name, settings, fed, notify)
         } catch {
-            guard error.isAnswer else { throw error }
+            guard error.concernsOneTopic else { throw error }
             followed.differences[name] = [
                 "topic \(name) does not follow its original: \(error.message)"
             ]
@@ -297,7 +299,7 @@ struct MirroredTopics {
 
     private mutating func create(
         _ name: String, like original: MetadataResponse.Topics,
-        _ settings: FollowedSettings.Reading,
+        _ settings: FollowedSettings.Reading, _ fed: FedCopies,
         _ notify: (String) -> Void
     ) throws(ClientError) -> Uuid {
         try MirrorSide.new.checkMissing(name, in: target)
@@ -305,6 +307,7 @@ struct MirroredTopics {
             try settings.originals.of(name), of: name, level: settings.standby.level, notify
         ).initial
         followed.compareAgain(name)
+        try fed.check(beforeWriting: name)
         return try MirrorSide.new.needing("CREATE on topic \(name)") { () throws(ClientError) in
             try target.createTopic(
                 name, partitions: Int32(original.partitions.count),
