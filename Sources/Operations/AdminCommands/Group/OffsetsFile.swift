@@ -55,11 +55,10 @@ enum OffsetsFile {
 
     /// Reads the file of kafka-delete-records, where each partition has an `offset`.
     static func json(_ path: FilePath) throws(Failure) -> [FileOffset] {
-        var offsets: [FileOffset] = []
-        for entry in try PartitionsFile.entries(of: path, reading: ["offset"]) {
-            let offset = try entry.item.value("offset", "a whole number", \.integer)
-            offsets.append(FileOffset(partition: entry.partition, offset: offset))
+        try PartitionsFile.entries(of: path, reading: ["offset"]) { entry throws(Failure) in
+            FileOffset(
+                partition: entry.partition,
+                offset: try entry.item.value("offset", "a whole number", \.integer))
         }
-        return offsets
     }
 }

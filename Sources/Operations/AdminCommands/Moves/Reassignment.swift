@@ -18,7 +18,8 @@ struct Reassignment {
     init(_ path: FilePath, by client: KafkaClient) throws(Failure) {
         self.client = client
         self.path = path
-        for entry in try PartitionsFile.entries(of: path, reading: PartitionsFile.planMembers) {
+        _ = try PartitionsFile.entries(of: path, reading: PartitionsFile.planMembers) {
+            entry throws(Failure) in
             targets[entry.partition] = try entry.replicas()
             for (broker, directory) in try entry.directories() {
                 directories[ReplicaName(entry.partition, on: broker)] = directory

@@ -71,61 +71,104 @@ enum PartitionsFile {
     /// The members of an entry in a plan of moves, beside its topic and its partition.
     static let planMembers: [String] = ["replicas", "log_dirs"]
 
-    /// The partitions, each with all that its entry says; it warns of members that the caller is not `reading`.
-    static func entries(of path: FilePath, reading members: [String]) throws(Failure) -> [Entry] {
-        var entries: [Entry] = []
+    /// An entry with a long path for each of many replicas is far smaller.
+    private static let maxEntryBytes: Int = 64 << 10
+    /// A warning names at most so many members.
+    private static let maxIgnoredCount: Int = 100
+
+    /// Returns what `take` makes of each partition's entry; it warns of members that the caller is not `reading`.
+    static func entries<Value>(
+        of path: FilePath, reading members: [String], _ take: (Entry) throws(Failure) -> Value
+    ) throws(Failure) -> [Value] {
         var seen: Set<PartitionName> = []
-        for item in try items("partitions", of: path, reading: ["topic", "partition"] + members) {
+        return try items("partitions", of: path, reading: ["topic", "partition"] + members) {
+            item throws(Failure) in
             let partition = PartitionName(
                 try item.topic(), try item.value("partition", "a number from 0 on", \.index))
             guard seen.insert(partition).inserted else {
                 throw Failure("\(item.place): the file contains \(partition) twice")
             }
-            entries.append(Entry(partition: partition, item: item))
+            return try take(Entry(partition: partition, item: item))
         }
-        return entries
     }
 
     /// The names in `{"version": 1, "topics": [{"topic": "orders"}]}`.
     static func topics(of path: FilePath) throws(Failure) -> [String] {
-        var topics: [String] = []
-        for item in try items("topics", of: path, reading: ["topic"]) {
+        var seen: Set<String> = []
+        return try items("topics", of: path, reading: ["topic"]) { item throws(Failure) in
             let topic = try item.topic()
-            guard !topics.contains(topic) else {
+            guard seen.insert(topic).inserted else {
                 throw Failure("\(item.place): the file contains \(topic) twice")
             }
-            topics.append(topic)
+            return topic
         }
-        return topics
     }
 
-    private static func items(_ list: String, of path: FilePath, reading members: [String])
-        throws(Failure) -> [Item]
+    /// Builds one item at a time, so that a file of another kind is refused before it takes much memory.
+    private static func items<Value>(
+        _ list: String, of path: FilePath, reading members: [String],
+        _ take: (Item) throws(Failure) -> Value
+    ) throws(Failure) -> [Value] {
+        let bytes: [UInt8] = try TextFile.bytes(of: path, within: .partitions)
+        let (file, start) = try outline(of: bytes, in: path, list: list)
+        if file.json["version"] != nil {
+            try file.value("version", "the number 1") { $0.integer == 1 ? () : nil }
+        }
+        _ = try file.value(list, "a list", \.items)
+        var ignored: Set<String> = Set(file.ignoredMembers(beside: ["version", list]))
+        defer {
+            if !ignored.isEmpty {
+                let names: String = ignored.sorted().joined(separator: ", ")
+                Notice.print("warning: \(path.text): this command ignores \(names)")
+            }
+        }
+        var scanner: JSONScanner = unsafe JSONScanner(bytes.span.bytes, maxDepth: JSON.maxDepth)
+        scanner.position = start
+        guard scanner.enter("[") else { return [] }
+        var values: [Value] = []
+        repeat {
+            let place: String = "\(path.text): entry \(values.count + 1) of \"\(list)\""
+            guard let json = scanner.tree(maxBytes: maxEntryBytes) else {
+                throw wrong("\(place) has more than \(maxEntryBytes >> 10) KiB")
+            }
+            let item: Item = Item(json: json, place: place)
+            if ignored.count < maxIgnoredCount {
+                ignored.formUnion(item.ignoredMembers(beside: members))
+            }
+            values.append(try take(item))
+        } while scanner.hasMore(before: "]")
+        return values
+    }
+
+    /// Checks the syntax, and returns the file's members without their large values, and where the value of `list` begins.
+    private static func outline(of bytes: [UInt8], in path: FilePath, list: String) throws(Failure)
+        -> (file: Item, start: Int)
     {
-        let bytes = try TextFile.bytes(of: path, within: .partitions)
-        let json: JSON
-        do {
-            json = try JSON.read(bytes)
-        } catch {
+        var scanner: JSONScanner = unsafe JSONScanner(bytes.span.bytes, maxDepth: JSON.maxDepth)
+        var members: [(String, JSON)] = []
+        var start: Int = 0
+        if scanner.peek() != "{" {
+            _ = scanner.countValues()
+        } else if scanner.enter("{") {
+            repeat {
+                let range: Range<Int> = scanner.name()
+                let name: String = scanner.text(range)
+                let isList: Bool = scanner.peek() == "["
+                if name == list { start = scanner.position }
+                let value: JSON =
+                    scanner.tree(maxBytes: maxEntryBytes) ?? (isList ? .array([]) : "…")
+                guard members.count < maxIgnoredCount || scanner.failure != nil else {
+                    throw wrong("\(path.text) has more than \(maxIgnoredCount) members")
+                }
+                members.append((name, name == list || name == "version" ? value : .null))
+            } while scanner.hasMore(before: "}")
+        }
+        guard scanner.finish() else {
+            let error: JSON.SyntaxError = .init(at: scanner.failure?.position ?? 0, in: bytes)
             throw wrong(
                 "\(path.text): line \(error.line), column \(error.column) is not valid JSON")
         }
-        let file = Item(json: json, place: path.text)
-        if json["version"] != nil {
-            try file.value("version", "the number 1") { $0.integer == 1 ? () : nil }
-        }
-        let items: [Item] = try file.value(list, "a list", \.items).enumerated().map {
-            index, json in
-            Item(json: json, place: "\(path.text): entry \(index + 1) of \"\(list)\"")
-        }
-        let ignored: [String] =
-            file.ignoredMembers(beside: ["version", list])
-            + items.flatMap { $0.ignoredMembers(beside: members) }
-        if !ignored.isEmpty {
-            let names: String = Set(ignored).sorted().joined(separator: ", ")
-            Notice.print("warning: \(path.text): this command ignores \(names)")
-        }
-        return items
+        return (Item(json: .object(members), place: path.text), start)
     }
 
     private static func wrong(_ sentence: String) -> Failure {

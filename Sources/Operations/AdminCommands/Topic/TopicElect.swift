@@ -67,7 +67,7 @@ struct TopicElect: ParsableCommand {
         let client = try options.client()
         let named = try partitions.flatMap { try $0.places(by: client) }
         let listed =
-            try fromFile.map { try PartitionsFile.entries(of: $0, reading: []).map(\.partition) }
+            try fromFile.map { try PartitionsFile.entries(of: $0, reading: []) { $0.partition } }
             ?? []
         if let leader {
             return try LeaderMove(to: leader, by: client, within: options.timeout)

@@ -97,7 +97,12 @@ struct TopicReassign: ParsableCommand {
         }
         let entries: [PartitionsFile.Entry] =
             try fromFile.map {
-                try PartitionsFile.entries(of: $0, reading: PartitionsFile.planMembers)
+                try PartitionsFile.entries(of: $0, reading: PartitionsFile.planMembers) {
+                    entry throws(Failure) in
+                    // A file of another kind ends at its first entry.
+                    if !cancel { _ = try entry.replicas() }
+                    return entry
+                }
             } ?? []
         let targets = try targets(of: entries, by: client)
         let directories: DirectoryMoves = try DirectoryMoves(entries, by: client)

@@ -15,16 +15,21 @@ struct SchemaFile {
 
     init(_ path: FilePath) throws(Failure) {
         name = path.name
-        let scalars = try TextFile.text(of: path, within: .schema).unicodeScalars
-        guard !scalars.contains("\0") else {
+        let bytes: [UInt8] = try TextFile.bytes(of: path, within: .schema)
+        guard !bytes.contains(0) else {
             throw Failure(
                 "\(name) has zero bytes, so it is not the text of a schema",
                 advice: "Save the file as UTF-8, or as UTF-16 with a byte-order mark.")
         }
-        guard !scalars.allSatisfy(\.properties.isWhitespace) else {
+        guard unsafe JSON.countValues(in: bytes.span.bytes) <= JSON.maxValues else {
+            throw Failure(
+                "cannot read \(name): it has more than \(JSON.maxValues) values, the limit for \(InputLimit.schema.kind)"
+            )
+        }
+        text = String(decoding: bytes.map { $0 == 0x0d ? 0x0a : $0 }, as: UTF8.self)
+        guard !text.unicodeScalars.allSatisfy(\.properties.isWhitespace) else {
             throw Failure("\(name) is empty")
         }
-        text = String(String.UnicodeScalarView(scalars.map { $0 == "\r" ? "\n" : $0 }))
     }
 
     /// The language of the file; `fallback` if that cannot be told.

@@ -6,43 +6,85 @@ import Syscalls
 extension RegistryContents {
     /// Reads an export, or a saved answer of `GET /schemas`.
     init(file path: FilePath) throws(Failure) {
-        let name = path.name
-        let bytes = try TextFile.bytes(of: path, within: .registry, isJSON: true)
-        let advice = "`strom schema export` writes a file that can be imported."
-        let json: JSON
-        do throws(JSON.SyntaxError) {
-            json = try JSON.read(bytes)
-        } catch {
+        let bytes: [UInt8] = try TextFile.bytes(of: path, within: .registry) {
+            front throws(Failure) in
+            var contents: RegistryContents = RegistryContents()
+            try contents.add(front, of: path.name, isFront: true)
+        }
+        try add(bytes, of: path.name, isFront: false)
+    }
+
+    /// Adds one entry after the other, so that a file of another kind is refused before it takes much memory.
+    private mutating func add(_ bytes: [UInt8], of name: String, isFront: Bool) throws(Failure) {
+        var scanner: JSONScanner = unsafe JSONScanner(bytes.span.bytes, maxDepth: JSON.maxDepth)
+        let advice: String = "`strom schema export` writes a file that can be imported."
+        let foreign: Failure = Failure(
+            "\(name) is not an export of a schema registry in format 1", advice: advice)
+        var (hasFormat, hasSchemas): (Bool, Bool) = (false, false)
+        let first: Unicode.Scalar = scanner.peek()
+        if first == "[" {
+            (hasFormat, hasSchemas) = (true, true)
+            try addEntries(areSchemas: true, from: &scanner, of: name)
+        } else if scanner.enter("{") {
+            repeat {
+                let range: Range<Int> = scanner.name()
+                let member: String = scanner.text(range)
+                if member == "format" {
+                    hasFormat = scanner.tree(maxBytes: 100)?.wholeNumber == 1
+                    guard hasFormat || scanner.failure != nil else { throw foreign }
+                } else if member != "schemas" && member != "settings" {
+                    _ = scanner.countValues()
+                } else if scanner.peek() == "[" {
+                    if member == "schemas" { hasSchemas = true }
+                    try addEntries(areSchemas: member == "schemas", from: &scanner, of: name)
+                } else if scanner.tree(maxBytes: 100)?.tidied != nil {
+                    throw foreign
+                }
+            } while scanner.hasMore(before: "}")
+        } else if first != "{" {
+            _ = scanner.countValues()
+        }
+        _ = scanner.finish()
+        // A front is cut off within its last escape or word.
+        if let position = scanner.failure?.position, !isFront || position + 16 < bytes.count {
             guard !bytes.contains(0) else {
                 throw Failure(
                     "\(name) has zero bytes",
                     advice: "Save the file as UTF-8, or as UTF-16 with a byte-order mark.")
             }
+            let error: JSON.SyntaxError = .init(at: position, in: bytes)
             throw Failure(
                 "\(name) is not JSON, or is cut off, at line \(error.line), column \(error.column)",
                 advice: advice)
         }
-        guard json.items != nil || json["format"]?.wholeNumber == 1,
-            let schemas = json.items ?? json["schemas"]?.items,
-            let settings = (json["settings"]?.tidied ?? .array([])).items
-        else {
-            throw Failure(
-                "\(name) is not an export of a schema registry in format 1", advice: advice)
+        guard isFront ? !scopeNames.isEmpty || !versions.isEmpty : hasFormat && hasSchemas else {
+            throw foreign
         }
-        var place = ""
-        do throws(Failure) {
-            for (index, item) in schemas.enumerated() {
-                place = "schema \(index + 1)"
-                versions.append(try Version(item))
+    }
+
+    /// Adds the schemas or the settings of the array that comes next.
+    private mutating func addEntries(
+        areSchemas: Bool, from scanner: inout JSONScanner, of name: String
+    ) throws(Failure) {
+        guard scanner.enter("[") else { return }
+        var number: Int = 0
+        repeat {
+            number += 1
+            let item: JSON? = scanner.tree(maxValues: JSON.maxValues)
+            guard scanner.failure == nil else { return }
+            do throws(Failure) {
+                guard let item else { throw Failure("it has more than \(JSON.maxValues) values") }
+                if areSchemas {
+                    versions.append(try Version(item))
+                } else if let item = item.tidied {
+                    let subject: String = try item.member("subject", "a string", \.string) ?? ""
+                    self[scope: Self.name(of: subject)] = try Scope(item)
+                }
+            } catch {
+                throw Failure(
+                    "\(name): \(areSchemas ? "schema" : "setting") \(number): \(error.sentence)")
             }
-            for (index, item) in settings.enumerated() {
-                place = "setting \(index + 1)"
-                let subject = try item.member("subject", "a string", \.string) ?? ""
-                self[scope: Self.name(of: subject)] = try Scope(item)
-            }
-        } catch {
-            throw Failure("\(name): \(place): \(error.sentence)")
-        }
+        } while scanner.hasMore(before: "]")
     }
 
     /// One JSON object with a line for each entry, in ASCII, which no shell or editor recodes.

@@ -6,7 +6,7 @@ package import Syscalls
 ///
 /// Numbers and truth values stay the text that was typed. The reader knows which type it expects, so a topic may be
 /// called `no` or `1e3`.
-package final class DocumentValue {
+package struct DocumentValue {
     /// What a value is.
     package enum Content {
         /// Nothing stands behind a name in YAML, which is more often a slip than a null.
@@ -17,14 +17,42 @@ package final class DocumentValue {
         case members([(name: String, value: DocumentValue)])
     }
 
-    package let content: Content
-    /// The file and the line, for messages; the line of JSON is only looked for then.
-    package let place: () -> String
+    /// The file of some values.
+    final class File {
+        private let name: String
+        /// Returns the line of a position; that of JSON is only looked for in a message.
+        private let line: (Int32) -> Int
+        private var valueCount: Int = 0
 
-    init(_ content: Content, at place: @escaping () -> String) {
-        self.content = content
-        self.place = place
+        init(_ name: String, line: @escaping (Int32) -> Int) {
+            self.name = name
+            self.line = line
+        }
+
+        func place(of position: Int32) -> String { "\(name): line \(line(position))" }
+
+        /// Counts values before they take memory.
+        func add(values count: Int) throws(Failure) {
+            valueCount += count
+            guard valueCount > JSON.maxValues else { return }
+            throw Failure(
+                "cannot read \(name): it has more than \(JSON.maxValues) values, the limit for \(InputLimit.cluster.kind)"
+            )
+        }
     }
+
+    package let content: Content
+    private let position: Int32
+    private let file: File
+
+    init(_ content: Content, at position: Int32, in file: File) {
+        self.content = content
+        self.position = position
+        self.file = file
+    }
+
+    /// The file and the line, for messages.
+    package func place() -> String { file.place(of: position) }
 
     /// Reads a file; unless its name tells the format, it is JSON if it begins with a brace.
     package static func read(_ path: FilePath) throws(Failure) -> DocumentValue {
@@ -34,32 +62,50 @@ package final class DocumentValue {
             name.hasSuffix(".json")
             || bytes.first { $0 > 0x20 } == UInt8(ascii: "{") && !name.hasSuffix(".yaml")
                 && !name.hasSuffix(".yml")
-        guard isJSON else { return try YAMLReader(bytes, of: name).document() }
-        do throws(JSON.SyntaxError) {
-            return DocumentValue(try JSON.read(bytes, numbers: .exact), at: []) {
-                "\(name): line \(JSON.SyntaxError(atPath: $0, in: bytes).line)"
-            }
-        } catch {
-            throw Failure(
-                "\(name): line \(error.line), column \(error.column): this is not valid JSON")
+        guard isJSON else {
+            let reader: YAMLReader = try YAMLReader(consume bytes, of: name)
+            return try reader.document()
         }
+        return try read(json: bytes, of: name)
     }
 
-    private convenience init(_ json: JSON, at path: [Int], _ locate: @escaping ([Int]) -> String) {
-        let content: Content =
-            switch json {
-            case .null: .null
-            case .string(let text): .text(text)
-            case .array(let items):
-                .list(items.enumerated().map { DocumentValue($1, at: path + [$0], locate) })
-            case .object(let members):
-                .members(
-                    members.enumerated().map {
-                        ($1.0, DocumentValue($1.1, at: path + [$0], locate))
-                    })
-            default: .text(json.text)
+    private static func read(json bytes: [UInt8], of name: String) throws(Failure) -> DocumentValue
+    {
+        let file: File = File(name) { JSON.SyntaxError(at: Int($0), in: bytes).line }
+        try file.add(values: unsafe JSON.countValues(in: bytes.span.bytes))
+        var scanner: JSONScanner = unsafe JSONScanner(bytes.span.bytes, maxDepth: JSON.maxDepth)
+        let value: DocumentValue = DocumentValue(&scanner, in: file)
+        if scanner.finish() { return value }
+        let error: JSON.SyntaxError = .init(at: scanner.failure?.position ?? 0, in: bytes)
+        throw Failure("\(name): line \(error.line), column \(error.column): this is not valid JSON")
+    }
+
+    private init(_ scanner: inout JSONScanner, in file: File) {
+        let first: Unicode.Scalar = scanner.peek()
+        position = Int32(scanner.position)
+        self.file = file
+        switch first {
+        case "{":
+            var members: [(name: String, value: DocumentValue)] = []
+            if scanner.enter("{") {
+                repeat {
+                    let name: Range<Int> = scanner.name()
+                    members.append((scanner.text(name), DocumentValue(&scanner, in: file)))
+                } while scanner.hasMore(before: "}")
             }
-        self.init(content) { locate(path) }
+            content = .members(members)
+        case "[":
+            var items: [DocumentValue] = []
+            if scanner.enter("[") {
+                repeat {
+                    items.append(DocumentValue(&scanner, in: file))
+                } while scanner.hasMore(before: "]")
+            }
+            content = .list(items)
+        default:
+            let json: JSON = scanner.tree(.exact)
+            content = json.isNull ? .null : .text(json.string ?? json.text)
+        }
     }
 
     /// A mistake at this value.

@@ -4,25 +4,32 @@ package import Syscalls
 
 /// A text file that is read whole, in UTF-8 or in UTF-16 with a byte-order mark.
 package enum TextFile {
+    /// So much of a file shows its kind; it has room for the largest schema.
+    private static let frontBytes: Int = 12 << 20
+
     /// The text as UTF-8, with LF between its lines and none behind the last one.
     ///
-    /// With `isJSON`, it returns only the front of a large file that begins like no object or array.
-    package static func bytes(of path: FilePath, within limit: InputLimit, isJSON: Bool = false)
-        throws(Failure) -> [UInt8]
-    {
+    /// It reads only the front of a file of more than ``frontBytes`` if `checkFront` throws for that.
+    package static func bytes(
+        of path: FilePath, within limit: InputLimit,
+        checkFront: ([UInt8]) throws(Failure) -> Void = { _ in }
+    ) throws(Failure) -> [UInt8] {
         let file: FileDescriptor = try path.open()
-        var isWhole: Bool = true
+        var isChecked: Bool = false
+        var refusal: Failure?
         var bytes: [UInt8]
         do {
             bytes = try limit.contents(of: file, decoder: TextDecoder()) { front in
-                guard isJSON, front.count > 1 << 20 else { return true }
-                isWhole = front.prefix(4096).first { $0 > 0x20 }.map("{[".utf8.contains) ?? true
-                return isWhole
+                guard front.count > frontBytes, !exchange(&isChecked, with: true) else {
+                    return true
+                }
+                do throws(Failure) { try checkFront(front) } catch { refusal = error }
+                return refusal == nil
             }
         } catch {
             throw Failure("cannot read \(path.name): \(error)")
         }
-        guard isWhole else { return bytes }
+        if let refusal { throw refusal }
         if unsafe !bytes.span.bytes.isUTF8 {
             try forEachLine(in: bytes) { number, line throws(Failure) in
                 guard !line.isUTF8 else { return }

@@ -14,19 +14,24 @@ import Syscalls
     }
 
     private let reader: OpaquePointer
-    private let file: String
+    private let name: String
+    private let file: DocumentValue.File
     /// An alias shares the value of its anchor, so aliases of aliases take no memory.
     private var anchors: [String: DocumentValue] = [:]
 
-    init(_ text: [UInt8], of file: String) throws(Failure) {
+    /// An anchor takes as much memory as so many values.
+    private static let valuesOfAnchor: Int = 2
+
+    init(_ text: [UInt8], of name: String) throws(Failure) {
         var problem: UnsafePointer<CChar>? = nil
         guard let reader = unsafe cyaml_open(text, text.count, &problem) else {
             let reason: String = unsafe problem.map { unsafe String(cString: $0) } ?? ""
             throw Failure(
-                "cannot read \(file) as YAML: \(reason)", advice: "JSON needs no library.")
+                "cannot read \(name) as YAML: \(reason)", advice: "JSON needs no library.")
         }
         unsafe self.reader = reader
-        self.file = file
+        self.name = name
+        file = DocumentValue.File(name) { Int($0) }
     }
 
     deinit { unsafe cyaml_close(reader) }
@@ -43,7 +48,7 @@ import Syscalls
             }
             found = value
         }
-        guard let found else { throw Failure("\(file) is empty") }
+        guard let found else { throw Failure("\(name) is empty") }
         return found
     }
 
@@ -54,7 +59,7 @@ import Syscalls
             decoding: UnsafeRawBufferPointer(start: event.text, count: event.length), as: UTF8.self)
         guard isValid else {
             throw Failure(
-                "\(file): line \(unsafe event.line): this is not valid YAML: \(text)",
+                "\(name): line \(unsafe event.line): this is not valid YAML: \(text)",
                 advice:
                     "Indent with blanks, and put quotation marks around * and around a text with a colon."
             )
@@ -69,7 +74,8 @@ import Syscalls
     private func value(_ event: Event, at line: Int? = nil, depth: Int) throws(Failure)
         -> DocumentValue
     {
-        let place: () -> String = { [file, line = line ?? event.line] in "\(file): line \(line)" }
+        let position: Int32 = Int32(line ?? event.line)
+        func place() -> String { file.place(of: position) }
         guard depth < JSON.maxDepth else { throw Failure("\(place()): this is nested too deeply") }
         if let tag = event.tag, tag != "tag:yaml.org,2002:str" {
             throw Failure("\(place()): the tag \(tag) is not understood")
@@ -85,6 +91,7 @@ import Syscalls
         case CYAML_SEQUENCE_START:
             var items: [DocumentValue] = []
             while case let item = try next(), item.type != CYAML_SEQUENCE_END {
+                try file.add(values: 1)
                 items.append(try value(item, depth: depth + 1))
             }
             content = .list(items)
@@ -95,8 +102,11 @@ import Syscalls
             content =
                 ["null", "Null", "NULL", "~"].contains(event.text) ? .null : .text(event.text)
         }
-        let value: DocumentValue = DocumentValue(content, at: place)
-        if let anchor = event.anchor { anchors[anchor] = value }
+        let value: DocumentValue = DocumentValue(content, at: position, in: file)
+        if let anchor = event.anchor {
+            try file.add(values: Self.valuesOfAnchor)
+            anchors[anchor] = value
+        }
         return value
     }
 
@@ -106,6 +116,7 @@ import Syscalls
         var merged: [DocumentValue] = []
         while case let key = try next(), key.type != CYAML_MAPPING_END {
             let name: String = try value(key, depth: depth).text("a name")
+            try file.add(values: 1)
             let value: DocumentValue = try value(next(), at: key.line, depth: depth)
             if name != "<<" || !key.isPlain {
                 members.append((name, value))
@@ -117,8 +128,12 @@ import Syscalls
         }
         for source in merged {
             let taken: Set<String> = Set(members.map(\.name))
-            members += try source.members(of: "what << merges", known: nil)
-                .filter { !taken.contains($0.key) }.sorted { $0.key < $1.key }.map { ($0, $1) }
+            let added: [String: DocumentValue] = try source.members(
+                of: "what << merges", known: nil
+            )
+            .filter { !taken.contains($0.key) }
+            try file.add(values: added.count)
+            members += added.sorted { $0.key < $1.key }.map { ($0, $1) }
         }
         return members
     }
