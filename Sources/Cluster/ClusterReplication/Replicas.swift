@@ -62,6 +62,9 @@ package final class Replicas: Sendable {
     /// cluster were never written to, and have nothing to keep.
     package var inUse: [Replica] { selection.used.filter(\.isInUse) }
 
+    /// A number that grows when a replica comes, goes or comes into use.
+    package var revision: Int { usageChanges.value + table.withLock { $0.version } }
+
     /// Those whose logs are out of service or have found no room, in the same order; some may have recovered.
     package var faulty: [Replica] { selection.faulty }
 

@@ -58,7 +58,7 @@ package final class HistorySampler: Sendable {
             counts.served = produce.serving
             counts.waited = produce.waiting
         }
-        for replica in broker.replicas.all {
+        for replica in broker.replicas.inUse {
             let status = replica.status
             counts.logBytes += status.byteCount
             guard status.appended.records > 0 else { continue }

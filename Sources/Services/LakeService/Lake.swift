@@ -27,6 +27,8 @@ final class Lake: Sendable {
     /// Allows one verification at a time, because each holds the offsets or keys of rows.
     let verifications = Semaphore(permits: 1)
     let awaited = AwaitedBrokers()
+    /// Counts the syncs that have begun, also those for a flush.
+    let begunSyncs: Lock<Int> = Lock(0)
     let indexes: IndexStores
     /// The store for readers that only want to prune.
     let impatientStore: LakeStore

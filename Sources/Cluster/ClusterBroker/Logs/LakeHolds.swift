@@ -1,7 +1,9 @@
 package import ClusterMetadata
 package import ClusterReplication
+import Configuration
 package import KafkaProtocol
 import LogEngine
+import Syscalls
 import Telemetry
 
 /// Keeps retention and compaction from removing records that a topic's table does not have yet.
@@ -10,22 +12,54 @@ import Telemetry
 /// a disk that is 90% full the hold is lifted, unless tiered storage frees space there, because a broken lake must not
 /// stop producers.
 enum LakeHolds {
-    /// Returns the task that renews the holds each second, on a thread that may wait for disks.
-    static func tasks(of core: BrokerCore) -> [PeriodicTask] {
-        [PeriodicTask(everyMs: 1000) { _ in if core.image.hasLake { renewHolds(of: core) } }]
+    /// What the last renewal has seen; while no disk is short of room, the holds depend on nothing else.
+    private struct Renewal {
+        let imageEnd: Offset
+        let replicasRevision: Int
+        let hasHolds: Bool
+        let isShort: Bool
     }
 
-    private static func renewHolds(of core: BrokerCore) {
-        let tables = core.image.lakeTables
-        let replicas = core.replicas.inUse.filter(\.holdsRecords)
-        guard !replicas.isEmpty else { return }
-        for directory in core.storage.directories where directory.isOnline {
-            let space = try? directory.files.disk.space()
-            let isShort = space.map { $0.available < $0.total / 10 } ?? false
+    /// Returns the task that checks the holds each second, on a thread that may wait for disks.
+    static func tasks(of core: BrokerCore) -> [PeriodicTask] {
+        let last: Lock<Renewal?> = Lock(nil)
+        return [
+            PeriodicTask(everyMs: 1000) { _ in
+                guard core.image.hasLake,
+                    let renewal = renewHolds(of: core, after: last.withLock { $0 })
+                else { return }
+                last.withLock { $0 = renewal }
+            }
+        ]
+    }
+
+    /// Returns nil if the holds are as they should be; it then visits no replica.
+    private static func renewHolds(of core: BrokerCore, after last: Renewal?) -> Renewal? {
+        let image: MetadataImage = core.image
+        let revision: Int = core.replicas.revision
+        let isNew: Bool = last?.imageEnd != image.end || last?.replicasRevision != revision
+        guard isNew || last?.hasHolds == true else { return nil }
+        let online: [HostedDirectory] = core.storage.directories.filter(\.isOnline)
+        func isShort(_ directory: HostedDirectory) -> Bool {
+            (try? directory.files.disk.space()).map { $0.available < $0.total / 10 } ?? false
+        }
+        guard isNew || last?.isShort == true || online.contains(where: isShort) else { return nil }
+        // A replica may get its settings a moment after the image is known.
+        let replicas: [Replica] = core.replicas.inUse.filter {
+            $0.holdsRecords || image.topics[$0.topicID]?.definition.lake != nil
+        }
+        var isAnyShort: Bool = false
+        for directory in online where !replicas.isEmpty {
+            let isShort: Bool = isShort(directory)
+            if isShort { isAnyShort = true }
             for replica in core.storage.share(of: directory, in: replicas) {
-                replica.hold(.records(after: tables.position(of: replica), isShortOfRoom: isShort))
+                replica.hold(
+                    .records(after: image.lakeTables.position(of: replica), isShortOfRoom: isShort))
             }
         }
+        return Renewal(
+            imageEnd: image.end, replicasRevision: revision, hasHolds: !replicas.isEmpty,
+            isShort: isAnyShort)
     }
 
     /// Warns of the records that the table of a replica will never get, if its topic was deleted.

@@ -85,11 +85,11 @@ final class Committer: Sendable {
     /// The reason of the last failure, or else a warning about the table.
     var currentProblem: String? { lastFault?.reason ?? notes.withLock { $0.currentProblem } }
 
-    /// Whether it only waits for the end of its interval, so that ``proceed(everyMs:)`` would do nothing.
-    func isWaiting(at now: Instant, forMs interval: Int64) -> Bool {
+    /// The end of its interval if it only waits for that, so that ``proceed(everyMs:)`` would do nothing before.
+    func endOfWait(forMs interval: Int64) -> Instant? {
         state.withLock { state in
-            !state.isBusy && state.syncFailures.count == 0
-                && state.began.map { now.milliseconds(since: $0) < interval } == true
+            state.isBusy || state.syncFailures.count > 0
+                ? nil : state.began?.advanced(byMilliseconds: interval)
         }
     }
 
@@ -178,6 +178,7 @@ final class Committer: Sendable {
             return (maintenance, state.waiting)
         }
         guard let (idle, waiting) = taken else { return }
+        lake.begunSyncs.withLock { $0 += 1 }
         lake.runner.start { [self] in
             var maintenance = idle
             let sync = TableSync(topicID, in: lake, notes, isUrgent: !waiting.isEmpty)

@@ -73,8 +73,9 @@ final class Committers: Sendable {
     }
 
     private let entries = Lock<[Uuid: Entry]>([:])
-    /// The end of the last image with which all entries were compared.
-    private let comparedEnd: Lock<Offset?> = Lock(nil)
+    private let noteCount: Lock<Int> = Lock(0)
+    /// What the last pass has seen, and until when no committer has work unless that changes.
+    private let lastPass: Lock<(imageEnd: Offset, changeCount: Int, restEnd: Instant)?> = Lock(nil)
     private let resting = DetachedTables()
     let counts = Lock(LakeCounts())
 
@@ -82,6 +83,7 @@ final class Committers: Sendable {
 
     /// Notes the settings of a topic whose partition 0 this broker leads; any thread may call it.
     func note(_ settings: LakeTableConfiguration?, of topic: Uuid, in image: MetadataImage) {
+        defer { noteCount.withLock { $0 += 1 } }
         entries.withLock {
             guard settings != nil || $0[topic] != nil else { return }
             $0[topic] = Entry(
@@ -116,11 +118,18 @@ final class Committers: Sendable {
             committer(of: topic, in: lake)?.finish(topic, for: closing)
         }
         resting.proceed(in: lake, counts)
-        let isNew: Bool = comparedEnd.withLock { exchange(&$0, with: image.end) } != image.end
         let now: Instant = lake.now
+        let changeCount: Int = noteCount.withLock { $0 } + lake.begunSyncs.withLock { $0 }
+        let last = lastPass.withLock { $0 }
+        let isNew: Bool = last?.imageEnd != image.end
+        if let last, !isNew, last.changeCount == changeCount, now < last.restEnd { return }
+        var restEnd: Instant = .distantFuture
         let due: [Uuid: Entry] = entries.withLock { $0 }.filter { _, entry in
-            isNew || entry.committer?.isWaiting(at: now, forMs: entry.intervalMs ?? 0) != true
+            let end: Instant = entry.committer?.endOfWait(forMs: entry.intervalMs ?? 0) ?? now
+            restEnd = min(restEnd, end)
+            return isNew || end <= now
         }
+        lastPass.withLock { [restEnd] in $0 = (image.end, changeCount, restEnd) }
         for (id, entry) in due.sorted(by: { $0.key < $1.key }) where entry.since <= image.end {
             if let topic = image.topics[id], topic.partition(0)?.leader == lake.broker.nodeID,
                 let interval = entry.intervalMs

@@ -13,6 +13,8 @@ import Syscalls
 final class DetachedTables: Sendable {
     private let committers = Lock<[Uuid: Committer]>([:])
     private let nextSearch = Lock<Instant?>(nil)
+    /// The end of the last image that had no table for it.
+    private let emptyEnd: Lock<Offset?> = Lock(nil)
 
     /// So often it looks through all tables, and so often each resting one looks for work.
     private static let searchMs: Int64 = 2000
@@ -33,9 +35,12 @@ final class DetachedTables: Sendable {
         let now = lake.now
         guard lake.broker.isServing, nextSearch.withLock({ $0 ?? now }) <= now else { return }
         nextSearch.withLock { $0 = now.advanced(byMilliseconds: Self.searchMs) }
+        guard emptyEnd.withLock({ $0 }) != image.end || committers.withLock({ !$0.isEmpty })
+        else { return }
         let tables =
             image.liveBrokers.first?.id == lake.broker.nodeID
             ? image.lakeTables.all.filter(image.isResting) : []
+        if tables.isEmpty { emptyEnd.withLock { $0 = image.end } }
         for id in Set(committers.withLock { $0 }.keys).subtracting(tables.map(\.id)) {
             committers.withLock { $0.removeValue(forKey: id) }?.retire()
         }

@@ -1,4 +1,5 @@
 import Bytes
+import EventLoop
 import KafkaProtocol
 import LogEngine
 import StorageSimulation
@@ -51,6 +52,31 @@ import Testing
         try world.restart()
         try clean(world)
         #expect(try world.replica("t").status.startOffset.rawValue == 2)
+    }
+
+    @Test func `a replica is visited only after a change, or while its disk is short of room`()
+        throws
+    {
+        let world = try world(policy: "delete")
+        let replica = try world.replica("t")
+        let task = try #require(LakeHolds.tasks(of: world.broker.core).first)
+        let round = SchedulerRound(
+            now: Instant(nanoseconds: 0), wallTime: world.now, trustedTime: world.now,
+            trustsStamps: true, hasPaused: false)
+        func isVisited() -> Bool {
+            let before = replica.state.uses.value
+            task.run(round)
+            return replica.state.uses.value > before
+        }
+        #expect([isVisited(), isVisited()] == [true, false])
+        try world.commitTable(of: "t", upTo: 2)
+        #expect([isVisited(), isVisited()] == [true, false])
+        let space = try world.disk.space()
+        world.disk.limit(to: Int(space.total - space.available) * 21 / 20)
+        #expect([isVisited(), isVisited()] == [true, true])
+        world.disk.limit(to: Int(space.total))
+        #expect([isVisited(), isVisited()] == [true, false])
+        #expect(replica.state.withLock { $0.heldStart.rawValue } == 2)
     }
 
     @Test func `compaction waits there too`() throws {
