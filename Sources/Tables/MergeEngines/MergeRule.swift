@@ -2,7 +2,7 @@ package import Configuration
 import Encoding
 import Fields
 package import KafkaProtocol
-import SchemaClient
+package import SchemaClient
 import SchemaCore
 import SchemaFormats
 package import SchemaRegistry
@@ -72,8 +72,11 @@ package final class MergeRule {
     }
 
     /// Switches to the registry's latest schemas, which are at least as new as the changes that were read so far.
-    package func use(_ registry: RecordSchemas) {
-        schemas.use(registry)
+    package func use(_ registry: RecordSchemas) { use(schemas.schemas(in: registry)) }
+
+    /// Switches to these schemas of the table's values.
+    package func use(_ latest: PartSchemas) {
+        schemas.use(latest)
         knownConflict = nil
         (fields, reader) = Self.parts(for: engine, table, schemas)
     }

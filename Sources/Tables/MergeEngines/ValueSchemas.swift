@@ -24,8 +24,12 @@ final class ValueSchemas: SchemaSupplier {
         self.strategy = strategy
     }
 
-    func use(_ registry: RecordSchemas) {
-        known = PartSchemas(.value, of: topic, strategy, registry.catalog)
+    func schemas(in registry: RecordSchemas) -> PartSchemas {
+        PartSchemas(.value, of: topic, strategy, registry.catalog)
+    }
+
+    func use(_ latest: PartSchemas) {
+        known = latest
         isCurrent = true
         knownType = nil
     }

@@ -17,6 +17,10 @@ def nested(depth):
     return '{"a":' * depth + "1" + "}" * depth
 
 
+def merged(engine):
+    return ["--primary-key", "day", "--config", f"strom.merge={engine}"]
+
+
 def load(api, topic, text, *options):
     return run(api.broker, "table", "load", topic, "-", *options, text=text)
 
@@ -43,6 +47,15 @@ CASES = {
     "kept-limit": ((*OLD, "--config", "max.message.bytes=3000000"), BIG, ["--replace"], None),
     "setting": (None, DAYS, ["--config", "retention.ms=soon"], "retention.ms"),
     "merged": (None, DAYS, ["--primary-key", "day", "--config", "strom.merge=partial"], None),
+    "sums": (None, DAYS, merged("aggregate:sum(n)"), None),
+    "plain-sums": (None, DAYS, [*merged("aggregate:sum(n)"), "--format", "plain-json"], None),
+    "misspelt-sum": (None, DAYS, merged("aggregate:sum(m)"), "no version of the schema has it"),
+    "unchecked-sum": (None, DAYS, [*merged("aggregate:sum(m)"), "--config", "strom.merge.validation=false"], None),
+    "summed-text": (None, "day,n\n1,\n2,x\n", merged("aggregate:sum(n)"), "line 3: "),
+    "no-version": (None, DAYS, merged("versioned:v"), "it has no version"),
+    "kept-version": (("day,n,v\n1,1,1\n", *merged("versioned:v")), DAYS, [], None),
+    "widened-sums": ((DAYS, *merged("aggregate:sum(n)")), "day,n,note\n1,1,x\n", ["--widen", "--add-to-sums"], None),
+    "later-text": (("day,n\n1,\n", "--type", "n=string", *merged("aggregate:sum(n)")), "day,n\n1,x\n", ["--add-to-sums"], "sum needs a number"),
     "some-columns": (("id,a,b\n1,2,3\n", "--primary-key", "id"), "id,a,c\n1,2.5,x\n", ["--widen"], None),
     "widened-columns": ((wide(2000),), "other\n1\n", ["--widen"], "a table can have 2000 columns"),
     "new-stray": (None, DAYS, ["--replace-where", "day = 1"], "line 3: the row does not meet"),

@@ -147,12 +147,15 @@ enum RowCalls {
         let isShown: Bool =
             call.broker.masks(of: call.parameters[0]).isEmpty && proposed == nil
             && !call.prefersMinimalAnswer
+        let isDryRun: Bool = ProposedTable.members.contains { body[$0]?.isNull == false }
+        let merging: MergeTrial? = isDryRun ? MergeTrial(of: table, call) : nil
         var records: [ProducedRecord] = []
         func check(_ chosen: ArraySlice<RowChange>) throws {
             let heldBytes: Int = call.heldBytes
             do {
                 let list: RecordList = try writer.records(for: Array(chosen), in: call.request.body)
                 try checkFilter(of: call, list, as: proposed)
+                try merging?.check(list)
                 if isShown { records = list.items.map { list[$0] } }
                 try call.hold(heldBytes - call.heldBytes)
             } catch let error as ApiError
