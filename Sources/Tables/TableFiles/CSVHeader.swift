@@ -160,6 +160,7 @@ struct CSVHeader {
         guard cells.count <= DeclaredColumn.maxLeaves else { throw FileText.tooWide(at: line) }
         return try cells.enumerated().map { index, cell throws(Failure) in
             guard let name = cell, !name.isEmpty else { return "column_\(index + 1)" }
+            try FileText.checkLength(ofName: name, at: line)
             // A year can name a column.
             let isYear: Bool = Int(name).map((1900...2100).contains) ?? false
             guard isYear || !isLikeValue(name) else {

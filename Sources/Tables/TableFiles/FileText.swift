@@ -71,6 +71,13 @@ struct FileText {
         Failure("line \(line): a table can have \(DeclaredColumn.maxLeaves) columns")
     }
 
+    /// Avro allows no longer name; it is more likely a file without line ends, or of another kind.
+    static func checkLength(ofName name: String, at line: Int) throws(Failure) {
+        let maxBytes: Int = 1000
+        guard name.utf8.count > maxBytes else { return }
+        throw Failure("line \(line): the name of a column can have \(maxBytes) bytes")
+    }
+
     static func notUTF8(at line: Int) -> Failure {
         Failure(
             "line \(line): the text is not UTF-8",

@@ -108,6 +108,7 @@ struct JSONRows {
             guard names.count < DeclaredColumn.maxLeaves else {
                 throw FileText.tooWide(at: text.line)
             }
+            try FileText.checkLength(ofName: name, at: text.line)
             positions[name] = names.count
             names.append(name)
             row.values.append(value)

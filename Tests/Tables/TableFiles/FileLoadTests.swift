@@ -36,6 +36,16 @@ struct FileLoadTests {
         ])
     }
 
+    @Test(arguments: ["a,NAME\n1,2\n", #"{"a": 1, "NAME": 2}"#])
+    func `the name of a column can have 1,000 bytes`(text: String) throws {
+        func load(length: Int) throws -> FileLoad {
+            try self.load(text.replacing("NAME", with: String(repeating: "x", count: length)))
+        }
+        #expect(try load(length: 1000).names.count == 2)
+        let failure = #expect(throws: Failure.self) { try load(length: 1001) }
+        #expect(failure?.sentence == "line 1: the name of a column can have 1000 bytes")
+    }
+
     @Test(arguments: [
         ("1 -2 NA", "long"), ("1 02", "string"), ("+49301234", "string"),
         ("99999999999999999999", "string"),
