@@ -6,9 +6,11 @@ import re
 
 import pytest
 import strom
+from lib.api import Api
 from lib.commands import strom as command
-from lib.records import create, register, request, write
-from lib.rows import EVERY_TYPE, Topic, arrow, logical, read, record, tuples, with_two_key_schemas
+from lib.mirror.steps import copy, finish
+from lib.records import create, register, request, served, write
+from lib.rows import EVERY_TYPE, INDEXED, Topic, arrow, logical, read, record, tuples, with_two_key_schemas
 from lib.tables import change, open_transaction
 
 SETTINGS = ["strom.api.masked.fields=secrets:value.pin"]
@@ -35,14 +37,14 @@ def looked_up(api):
     return counted(api, "strom_index_lookups_total")
 
 
-def pages(api, topic, condition, table=None, columns="*,__partition,__offset,__timestamp,__key,__headers"):
+def pages(api, topic, condition, table=None, columns="*,__partition,__offset,__timestamp,__key,__headers", **more):
     """The rows that were current when the table was described, and the number of fetches that their pages have made."""
     table, rows = table or api.get(f"/topics/{topic}/table"), []
     before = counted(api, 'strom_requests_total{api="Fetch"}')
     for each in table["partitions"]:
         start, end = each["startOffset"], each["endOffset"]
         while start < end:
-            query = {"from": start, "to": end, "snapshotOffset": end, "columns": columns, "badRecords": "skip", "logVersion": each["logVersion"] or ""}
+            query = {"from": start, "to": end, "snapshotOffset": end, "columns": columns, "badRecords": "skip", "logVersion": each["logVersion"] or ""} | more
             page, start = arrow(api, f"/topics/{topic}/partitions/{each['partition']}/rows", json.dumps({"filter": condition}), 200,
                                 **{name: value for name, value in query.items() if value != ""})
             rows += tuples(page)
@@ -139,6 +141,103 @@ def test_a_value_that_may_differ_from_its_key_is_compared_itself(api):
     assert same_as_scan(api, "foreign", "__key_decoded.id in (0, 1)", columns="n") == [(10,), (21,)]
 
 
+def configure(api, topic, settings):
+    api.patch(f"/topics/{topic}/configs", {"configs": settings})
+
+
+def write_unsampled(api, topic, key, value):
+    """Writes a record to a table of plain JSON, between so many others that the table's description does not examine it."""
+    rows = [{"key": f'{{"id":{n}}}', "value": f'{{"id":{n}}}'} for n in range(10, 1200)]
+    write(api, topic, rows[:1100] + [{"key": key, "value": value}] + rows[1100:])
+
+
+@pytest.mark.parametrize("setting, value", [("strom.rows.validation", "false"), ("cleanup.policy", "delete"), ("strom.lake.mode", "append"), ("strom.lake.key", "bytes")])
+def test_a_row_is_found_that_its_table_took_while_a_setting_suspended_the_check(api, setting, value):
+    name = f"lapse-{setting}"
+    created(api, name, {"id": "long"}, ["id"], form="plain-json", partitions=1)
+    insert(api, name, [{"id": 0}])
+    configure(api, name, {"retention.ms": "-1"})
+    assert same_as_scan(api, name, "id = 0", columns="id") == [(0,)]
+    configure(api, name, {setting: value})
+    write_unsampled(api, name, '{"id":1}', '{"id":2}')
+    configure(api, name, {setting: None})
+    assert same_as_scan(api, name, "id = 2", False, columns="id") == [(2,)]
+
+
+def test_a_row_is_found_that_its_table_took_while_it_had_no_schema():
+    with served() as api:
+        created(api, "bare", {"id": "long"}, ["id"], form="plain-json", partitions=1)
+        with request(api, "/subjects/bare-value/versions/latest") as answer:
+            schema = json.load(answer)["schema"]
+        for permanent in "false", "true":
+            with request(api, "/subjects/bare-value", method="DELETE", permanent=permanent) as answer:
+                assert answer.status == 200, answer.read()
+        write_unsampled(api, "bare", '{"id":1}', '{"id":2}')
+        register(api, "bare-value", schema, "JSON")
+        assert same_as_scan(api, "bare", "id = 2", False, columns="id") == [(2,)]
+
+
+def test_a_key_is_found_in_the_spelling_that_it_got_without_the_check(api):
+    created(api, "spelled", {"at": "timestamptz", "n": "long"}, ["at"], form="plain-json", partitions=1)
+    insert(api, "spelled", [{"at": "2026-12-02T10:00:00Z", "n": 1}])
+    configure(api, "spelled", {"strom.rows.validation": "false"})
+    write(api, "spelled", [{"key": '{"at":"2026-12-01T11:00:00+01:00"}', "value": '{"n":2}'}])
+    configure(api, "spelled", {"strom.rows.validation": None})
+    assert same_as_scan(api, "spelled", "__key_decoded.at = '2026-12-01T10:00Z'", False, columns="n") == [(2,)]
+
+
+def test_a_row_is_found_that_its_table_took_while_a_mask_covered_its_key():
+    masks = {"a": "key", "b": "value.id", "c": "value", "d": "value.*", "other": "value.pin"}
+    with served("strom.api.masked.fields=" + ",".join(f"{name}:{path}" for name, path in masks.items())) as api:
+        for name in masks:
+            created(api, name, {"id": "long", "pin": "long"}, ["id"], form="plain-json", partitions=1)
+            write_unsampled(api, name, '{"id":2}' if name == "other" else '{"id":1}', '{"id":2}')
+        api.broker.end()
+        api.broker.settings.pop()
+        api = Api(api.broker.start())
+        for name in masks:
+            assert same_as_scan(api, name, "id = 2", name == "other", columns="id") == [(2,)]
+
+
+def test_a_copy_of_a_table_relies_on_no_check_of_its_original():
+    with served() as source, served() as standby:
+        created(source, "t", {"id": "long"}, ["id"], form="plain-json", partitions=1)
+        insert(source, "t", [{"id": 0}])
+        configure(source, "t", {"strom.rows.validation": "false"})
+        write_unsampled(source, "t", '{"id":1}', '{"id":2}')
+        configure(source, "t", {"strom.rows.validation": None})
+        copy(source.broker, standby.broker)
+        assert same_as_scan(standby, "t", "id = 2", False, columns="id") == [(2,)]
+        finish(source.broker, standby.broker)
+        assert same_as_scan(standby, "t", "id = 2", False, columns="id") == [(2,)]
+
+
+def test_a_reader_of_twins_finds_a_row_by_the_value_that_stands_in_for_its_key(api):
+    topic = Topic(api, "twins", {"id": ["null", "long"]}, *INDEXED, key=["id"])
+    write(api, "twins", [{"key": topic.key({"id": None}), "value": topic.value({"id": 5})}])
+    assert same_as_scan(api, "twins", "__key_decoded.id = 5", False, columns="__key_decoded.id", twins="id") == [(5,)]
+    created(api, "checked-twins", {"id": "long"}, ["id"], partitions=1)
+    insert(api, "checked-twins", [{"id": 5}])
+    assert same_as_scan(api, "checked-twins", "__key_decoded.id = 5", columns="__key_decoded.id", twins="id") == [(5,)]
+
+
+@pytest.mark.parametrize("number, value", [("3.0", 3), ("3e0", 3), ("3E0", 3), ("-0", 0)])
+@pytest.mark.parametrize("writer", ["connect", "registry"])
+def test_a_number_in_a_json_key_is_found_however_it_is_spelled(api, writer, number, value):
+    name = f"{writer}-{number}".replace("E", "x")
+    create(api, name, 1, *INDEXED)
+    if writer == "connect":
+        schema = {"type": "struct", "fields": [{"field": "a", "type": "string"}, {"field": "id", "type": "int64"}]}
+        before, after = f'{{"schema":{json.dumps(schema)},"payload":'.encode(), b"}"
+    else:
+        schema = {"title": "v1.0", "type": "object", "properties": {"a": {"type": "string"}, "id": {"type": "integer"}}, "additionalProperties": False}
+        before, after = register(api, f"{name}-key", schema, "JSON")[1], b""
+    text = '1.0"-0\\'
+    for spelled, wanted, by_index in ("-10", -10, True), (number, value, False):
+        write(api, name, [{"key": before + f'{{"a":{json.dumps(text)},"id":{spelled}}}'.encode() + after, "value": "v"}])
+        assert same_as_scan(api, name, f"__key_decoded.id = {wanted} and __key_decoded.a = '{text}'", by_index, columns="__key_decoded.id") == [(wanted,)]
+
+
 def test_the_index_reads_plain_json_as_the_table_does(api):
     created(api, "loose", {"id": "long", "n": "long", "s": "string"}, ["id"], ["n", "s"], "plain-json", 1, **{"strom.rows.validation": "false"})
     members = ['"n":5', '"n":5.0', '"n":50e-1', '"n":"5"', '"n":"5.0"', '"n":4,"n":5', '"n":5,"n":4', '"n":[5]', '"\\u006e":5', '"n":true',
@@ -170,11 +269,17 @@ def test_raw_keys_are_found_in_whichever_partition_they_are(api):
         write(api, "raw", [{"key": "stray", "value": "v", "partition": 0}, {"key": "other", "value": "v", "partition": 0}])
 
 
-def test_a_topic_that_takes_records_without_a_key_is_scanned(api):
-    create(api, "keyless", 1, "strom.lake.mode=upsert", "strom.index=key,value.n")
-    _, frame = register(api, "keyless-value", record("Row", n="long"))
-    write(api, "keyless", [frame + b"\x0a"])
-    assert same_as_scan(api, "keyless", "n = 5", False, columns="n") == [(5,)]
+@pytest.mark.parametrize("before, after", [("strom.index=key,value.n", {"cleanup.policy": "compact"}),
+                                           ("retention.ms=-1", {"cleanup.policy": "compact", "strom.index": "key,value.n"}),
+                                           ("strom.index=key,value.n", {"strom.lake.mode": "upsert"})], ids=["compacted", "indexed", "upsert"])
+@pytest.mark.parametrize("key", [None, "k"])
+def test_a_field_is_scanned_if_a_record_has_no_key(api, request, before, after, key):
+    name = f"keyless-{request.node.callspec.id}"
+    create(api, name, 1, before)
+    _, frame = register(api, f"{name}-value", record("Row", n="long"))
+    write(api, name, [{"key": key, "value": frame + b"\x0a"}])
+    configure(api, name, after)
+    assert same_as_scan(api, name, "n = 5", key is not None, columns="n") == [(5,)]
 
 
 def test_a_masked_column_cannot_be_searched_and_is_not_shown(api):
