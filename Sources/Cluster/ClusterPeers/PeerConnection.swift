@@ -152,7 +152,8 @@ final class PeerConnection {
         guard isIdle, idleEnd == nil, session.versions != nil else { return }
         let end: Instant = now.advanced(byMilliseconds: session.security.isBrief ? 1 : Self.idleMs)
         idleEnd = end
-        timer.reset(to: end)
+        // An earlier time stays, or the next request would have to move the timer back.
+        timer.fire(by: end)
     }
 
     /// Ends the loan, the rest and the requests that have taken too long.
