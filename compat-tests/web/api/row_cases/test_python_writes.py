@@ -149,6 +149,16 @@ def test_a_query_gets_the_topics_that_it_names(url, api):
             strom.sql(url, query)
 
 
+def test_a_query_compares_floats_and_times_as_duckdb_does(url):
+    weights, times = [0.0, -0.0, math.nan, 1.0], [datetime(2026, 12, day, tzinfo=UTC) for day in (1, 1, 2, 3)]
+    strom.write(url, "odd", pa.table({"weight": weights, "seen": times, "box": [{"weight": each} for each in weights]}))
+    for rest, count in {
+        "WHERE weight IN (0, 7)": 2, "WHERE weight > 0.5": 2, "WHERE box.weight > 0.5": 2, "JOIN odd other USING (weight)": 6,
+        "WHERE seen IN ('2026-12-01 00:00:00Z', '2026-12-03 00:00:00Z')": 3, "JOIN odd other USING (seen)": 6,
+    }.items():
+        assert tuples(strom.sql(url, f"SELECT count(*) FROM odd {rest}")) == [(count,)], rest
+
+
 def test_the_broker_leaves_out_the_rows_of_other_days(url, monkeypatch):
     times = [datetime(2026, 12, 1) + timedelta(hours=12 * n) for n in range(6)]
     days = pa.table({"n": range(6), "Day": [each.date() for each in times], "word": [f"{each.day}'" for each in times], "wall": times,

@@ -58,16 +58,31 @@ def sql(url: Optional[str] = None, query: str = "", *, parameters: Union[None, S
                                        "user": user, "password": password, "profile": profile,
                                        "variants": "json" if "variant" in table["columns"][0] else "binary"}
             try:
-                database.register(topic, read(url, topic, filter=condition, **options))
+                _add(database, topic, read(url, topic, filter=condition, **options))
             except ApiError as error:
                 # The filter is beyond a limit of the broker.
                 if not condition or error.status not in (400, 413):
                     raise
-                database.register(topic, read(url, topic, **options))
+                _add(database, topic, read(url, topic, **options))
         try:
             return database.sql(query, params=parameters).to_arrow_table()
         except duckdb.CatalogException as error:
             raise next((refusal for topic, refusal in refusals.items() if f"Table with name {topic} " in str(error)), error) from None
+
+
+def _add(database: Any, topic: str, rows: Any) -> None:
+    """Gives DuckDB the rows of a topic, without a copy.
+
+    DuckDB lets pyarrow compare a column with constants and with the values of a join. But pyarrow loses rows with NaN or -0.0,
+    and a time with a zone then needs pytz. So such columns, and structs that may have them, hide behind an expression.
+    """
+    database.register(f"{topic} rows", rows)
+    columns: List[str] = []
+    for field in rows.schema:
+        name: str = '"' + field.name.replace('"', '""') + '"'
+        is_hidden: bool = str(field.type).startswith(("float", "double", "struct")) or bool(getattr(field.type, "tz", None))
+        columns.append(f"CASE WHEN {name} IS NOT NULL THEN {name} END AS {name}" if is_hidden else name)
+    database.execute(f'CREATE VIEW "{topic}" AS SELECT {", ".join(columns)} FROM "{topic} rows"')
 
 
 def _nodes(tree: Any) -> Iterator[Dict[str, Any]]:
