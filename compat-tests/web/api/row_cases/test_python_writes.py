@@ -176,7 +176,8 @@ def test_the_broker_leaves_out_the_rows_of_other_days(url, monkeypatch):
         "day = '2026-12-02'": None, "days.day IN (DATE '2026-12-02', ?) AND n + 1 > 0": [date(2027, 1, 1)], "word = $word": {"word": "2'"},
         "wall >= DATE '2026-12-02' AND '2026-12-03' > wall": None, "wall BETWEEN ? AND ?": times[2:4], "seen > ?": [days["seen"][3].as_py()],
         "seen BETWEEN '2026-12-02 05:30:00+05:30' AND TIMESTAMPTZ '2026-12-02 12:00:00Z'": None, "day < '2026-12-02' AND wall < 'infinity'": None,
-        "n = 0 OR wall = '2026-12-02'": None,
+        "n = 0 OR wall = '2026-12-02'": None, "n IN (-1, 02, 3, 1_000)": None,
+        "wall IN (DATE '2026-12-02 12:00', TIMESTAMP '2026-12-01 12:00')": None,
     }.items():
         assert count_fetched(f"WHERE {condition}", parameters) == 2, condition
     for rest in ["WHERE day = '2026-12-02' OR n + 1 = 1", "WHERE day < TIMESTAMP '2026-12-02 10:00'", "WHERE word = 'A' COLLATE NOCASE",

@@ -6,6 +6,7 @@ DuckDB checks the whole condition again, so the filter only has to let all wante
 from __future__ import annotations
 
 import json
+import re
 from datetime import datetime, timedelta
 from typing import Any, Dict, List, Mapping, Optional, Sequence, Tuple, Union
 
@@ -83,7 +84,7 @@ def _literals(database: Any, nodes: Sequence[Node], kind: str, parameters: Param
             return ["'" + value.replace("'", "''") + "'" for value in values] if "".join(values).isprintable() else None
         moments: List[datetime] = [datetime(1970, 1, 1) + timedelta(microseconds=value) for value in values]
         return [f"'{(moment.date() if kind == 'date' else moment).isoformat()}'" for moment in moments]
-    except (require("duckdb", "strom.sql").Error, LookupError, OverflowError):
+    except (require("duckdb", "strom.sql").Error, LookupError, OverflowError, ValueError):
         # If a constant is at fault, the query itself reports that.
         return None
 
@@ -93,8 +94,16 @@ def _plain(node: Node, parameters: Parameters) -> Any:
     if node["class"] == "PARAMETER":
         name: str = node["identifier"]
         return parameters[name] if isinstance(parameters, Mapping) else parameters[int(name) - 1]
-    is_plain: bool = node["class"] == "CONSTANT" and node["value"]["type"]["id"] in ("VARCHAR", *_INTEGERS)
-    return node["value"].get("value") if is_plain else None
+    if node["class"] != "CONSTANT" or _kind(node) not in ("VARCHAR", "STRING", *_INTEGERS):
+        return None
+    if "literal" in node:
+        return int(node["literal"]["text"]) if _kind(node) in _INTEGERS else node["literal"]["text"]
+    return node["value"].get("value")
+
+
+def _kind(constant: Node) -> str:
+    """DuckDB 1 gives a constant a type and a value, and DuckDB 2 a kind and its text."""
+    return str(constant["literal"]["kind"] if "literal" in constant else constant["value"]["type"]["id"])
 
 
 def _converted(database: Any, nodes: Sequence[Node], kind: str, parameters: Parameters) -> List[Any]:
@@ -109,7 +118,8 @@ def _converted(database: Any, nodes: Sequence[Node], kind: str, parameters: Para
             value: Any = _plain(node, parameters)
             groups.setdefault(f"{type(value)} {getattr(value, 'tzinfo', None) is None}", []).append(place)
         elif inner["class"] == "CONSTANT":
-            groups.setdefault(f"{node.get('cast_type')} {inner['value']['type']}", []).append(place)
+            cast: str = re.sub(r"'query_location\w*': \d+", "", str(node.get("cast_type") or node.get("type_expr")))
+            groups.setdefault(f"{cast} {_kind(inner)}", []).append(place)
     order: List[str] = list(_TYPES.values())
     wanted: str = "v::VARCHAR" if kind == "string" else f"epoch_us(v::{_TYPES[kind]})"
     values: List[Any] = [None] * len(nodes)
@@ -118,9 +128,10 @@ def _converted(database: Any, nodes: Sequence[Node], kind: str, parameters: Para
         source: str = "SELECT unnest(?)"
         arguments: List[Any] = [[_plain(node, parameters) for node in own]]
         if own[0]["class"] != "PARAMETER":
-            tree = json.loads(database.execute("SELECT json_serialize_sql('SELECT unnest(list_value(1))')").fetchall()[0][0])
-            tree["statements"][0]["node"]["select_list"][0]["children"][0]["children"] = own
-            source, arguments = database.execute("SELECT json_deserialize_sql(?::JSON)", [json.dumps(tree)]).fetchall()[0][0], []
+            tree = json.loads(database.execute("SELECT json_serialize_sql('SELECT 1')").fetchall()[0][0])
+            tree["statements"][0]["node"]["select_list"] = own
+            listed: str = database.execute("SELECT json_deserialize_sql(?::JSON)", [json.dumps(tree)]).fetchall()[0][0]
+            source, arguments = f"SELECT unnest(list_value({listed[len('SELECT '):]}))", []
         for place, (given, value) in zip(places, database.execute(f"SELECT typeof(v), {wanted} FROM ({source}) t(v)", arguments).fetchall()):
             values[place] = value if given in order[:order.index(_TYPES[kind]) + 1] else None
     return values
