@@ -30,12 +30,15 @@ class Api:
         """The broker's address with the login, as `--registry` takes it."""
         return f"http://{urllib.parse.quote(self.login, safe=':') + '@' if self.login else ''}{self.broker.admin}"
 
+    def connect(self):
+        return http.client.HTTPConnection(self.broker.admin, timeout=120)
+
     def send(self, method, path, body=None, **query):
         """The status and the JSON of an answer, unchecked. A body of bytes is sent as it is."""
         words = {name: value if isinstance(value, str) else json.dumps(value) for name, value in query.items()}
         target = f"/api/v1{path}" + ("?" + urllib.parse.urlencode(words, quote_via=urllib.parse.quote) if words else "")
         data = body if body is None or isinstance(body, bytes) else json.dumps(body).encode()
-        connection = http.client.HTTPConnection(self.broker.admin, timeout=120)
+        connection = self.connect()
         try:
             connection.request(method, target, data, self.headers | {"Content-Type": "application/json"})
             answer = connection.getresponse()

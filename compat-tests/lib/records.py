@@ -2,7 +2,6 @@
 
 import base64
 import contextlib
-import http.client
 import json
 import urllib.parse
 
@@ -73,7 +72,7 @@ def base64_of(data):
 
 @contextlib.contextmanager
 def request(api, path, body=None, headers=None, method=None, **query):
-    with contextlib.closing(http.client.HTTPConnection(api.broker.admin, timeout=120)) as connection:
+    with contextlib.closing(api.connect()) as connection:
         target = path + ("?" + urllib.parse.urlencode(query) if query else "")
         headers = {"Content-Type": "application/json"} | api.headers | (headers or {})
         connection.request(method or ("GET" if body is None else "POST"), target, body, headers)

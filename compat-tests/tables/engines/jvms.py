@@ -74,6 +74,8 @@ class SessionCluster:
     # Flink's caches of generated code hold a job's classes softly, which would hide whether anything else holds them.
     COLLECTS_CACHES = "-XX:SoftRefLRUPolicyMSPerMB=0"
 
+    task_managers = 2
+
     def __init__(self, version, home, jars):
         self.version, self.home, self.jars, self.processes, self.rest = version, home, jars, [], None
 
@@ -95,10 +97,10 @@ class SessionCluster:
         if not self.processes:
             self._start("manager", "entrypoint.StandaloneSessionClusterEntrypoint", 0)
             port = self._await(r"started at pekko\S*flink@\S*:(\d+)")
-            for number in range(2):
+            for number in range(self.task_managers):
                 self._start(f"tasks{number}", "taskexecutor.TaskManagerRunner", port)
             self.rest = self._await(r"listening at (\S+:\d+)")
-            until(lambda: self.get("/overview")["taskmanagers"] == 2, "the TaskManagers", 300, 0.2)
+            until(lambda: self.get("/overview")["taskmanagers"] == self.task_managers, "the TaskManagers", 300, 0.2)
         return self.rest
 
     def get(self, path):
