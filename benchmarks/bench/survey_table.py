@@ -10,7 +10,7 @@ from .page import table
 
 #: The module that has the rows of each interface.
 INTERFACES: dict[str, str] = {
-    "kafka": "by_kafka", "command": "by_command", "http": "by_http", "python": "by_python", "flink": "by_engines", "spark": "by_engines"}
+    "kafka": "by_kafka", "command": "by_command", "http": "by_http", "python": "by_python", "flink": "by_flink", "spark": "by_engines"}
 #: The second size of a row is so many times its usual one.
 FACTOR: int = 10
 KAFKA: str = "Kafka"

@@ -28,9 +28,8 @@ from lib.lake_tables.table import zigzag
 from lib.api import Api
 from lib.cluster import until
 
-from .. import clusters, feature_goals, proc, tools
+from .. import clusters, feature_goals, packages, proc
 from ..orders import AVRO, NOW, Order, as_avro, order
-from ..origin import digest
 from . import SERVED, Figures
 
 KEY = {"type": "record", "name": "Key", "fields": [{"name": "id", "type": "long"}]}
@@ -40,7 +39,6 @@ KEYED = (*COMPACTED, "--config", "strom.changes=true")
 MAX_KEYS = 1000
 DAYS = 100
 DAY_MS = 86_400_000
-REQUIREMENTS = f"{tools.HERE}/requirements.txt"
 
 
 @functools.cache
@@ -136,11 +134,7 @@ def keyed(run: Any, count: int, brokers: int, partitions: int) -> Iterator[Loade
 @functools.cache
 def polars() -> Any:
     """The module, with one thread."""
-    place = f"{tools.SCRATCH}/packages-{digest(REQUIREMENTS)}"
-    if not os.path.exists(place):
-        pip = [sys.executable, "-m", "pip", "install", "--quiet", "--disable-pip-version-check", "--no-deps"]
-        subprocess.run([*pip, "--target", place, "-r", REQUIREMENTS], check=True)
-    sys.path.append(place)
+    sys.path.append(packages.installed())
     os.environ["POLARS_MAX_THREADS"] = "1"
     return importlib.import_module("polars")
 

@@ -3,22 +3,25 @@
 # mypy: disable-error-code="import-not-found,import-untyped,no-untyped-call"
 import io
 import json
+import socket
+import struct
 from pathlib import Path
 from typing import Any
 
 import pyarrow
 import pyarrow.compute
 import pyarrow.csv
+from lib.api import Api
 from lib.lake import attached
 from lib.mirror.regions import lags
-from lib.api import Api
 from lib.records import register
 
+from ...clusters import partitions_of
 from ...orders import AVRO
 from ...survey_table import DUCKDB, KCAT
-from .by_kafka import admin, commit_offsets
-from .orders import DAYS, changed, check, export
-from .trial import INDEXED, LAKE, Rows, Trial, from_json
+from .by_kafka import admin, commit_offsets, stored_offsets
+from .orders import COMPARED, DAYS, changed, check, export, from_json, from_texts
+from .trial import INDEXED, LAKE, PATIENCE, Rows, Trial
 
 ROWS: Rows = Rows()
 STORED: str = "CREATE TABLE orders AS FROM source"
@@ -70,22 +73,43 @@ def commit(trial: Trial, table: Any, settings: dict[str, str], **options: Any) -
     check_lake(trial, table)
 
 
+def change_a_tenth(trial: Trial) -> list[Any]:
+    """Updates a table with a primary key, and returns its changed and its other rows."""
+    updates: Any = changed(trial.sample(trial.count // 10))
+    trial.write(updates)
+    return [updates, trial.orders.without("id", *updates["id"].to_pylist())]
+
+
 def upsert(trial: Trial, terms: str) -> None:
     """Times a commit that changes a tenth of the rows."""
     trial.write(primary_key="id", configs=LAKE | {"strom.lake.partition.by": terms})
     flush(trial)
-    updates: Any = changed(trial.sample(trial.count // 10))
-    trial.write(updates)
+    expected: list[Any] = change_a_tenth(trial)
     with trial.timed():
         flush(trial)
-    check_lake(trial, updates, trial.orders.table.filter(~pyarrow.compute.field("id").isin(updates["id"])))
+    check_lake(trial, *expected)
+
+
+def with_standby(trial: Trial) -> Any:
+    """Returns a standby that has copied `count` empty topics."""
+    trial.some_orders(2000)
+    trial.create(partitions=1, topics=[trial.topic, *trial.names[1:]])
+    standby: Any = trial.start()
+    trial.command("mirror", "--from", trial.address, "--until-caught-up", to=standby.bootstrap)
+    return standby
+
+
+def with_subjects(trial: Trial) -> set[int]:
+    """Registers `count` subjects with a schema each, and returns the ids."""
+    return {register(trial.api, name, AVRO | {"name": f"Order{name.rpartition('-')[2]}"})[0] for name in trial.names}
 
 
 def refuse(trial: Trial, *words: object) -> None:
-    """The last word is a file of `count` MB without a line end."""
+    """The last word is a file of `count` times 10 MB without a line end."""
     with open(trial.folder / "line", "wb") as file:
-        file.writelines([trial.chance.randbytes(500_000).hex().encode()] * trial.count)
-    timed(trial, *words, trial.folder / "line", code=1)
+        file.writelines([trial.chance.randbytes(500_000).hex().encode()] * 10 * trial.count)
+    complaint: bytes = timed(trial, *words, trial.folder / "line", code=1)
+    assert b"line 1" in complaint, complaint
     assert trial.command_mib <= MAX_REFUSAL_MIB, f"the refusal takes {trial.command_mib:.0f} MiB"
 
 
@@ -117,8 +141,8 @@ def consume(trial: Trial) -> None:
 def consume_json(trial: Trial) -> None:
     """whole records as JSON"""
     trial.fill()
-    values: Any = from_json(timed(trial, "consume", trial.topic, "--json"))["value"]
-    check(from_json("\n".join(values.to_pylist()).encode()), trial.orders.table)
+    records: Any = from_json(timed(trial, "consume", trial.topic, "--json"), pyarrow.schema({"value": pyarrow.string()}))
+    check(from_texts(records["value"]), trial.orders.table)
     trial.beside_kcat("-C", "-t", trial.topic, "-c", trial.count, "-J")
 
 
@@ -126,9 +150,10 @@ def consume_json(trial: Trial) -> None:
 def consume_where(trial: Trial) -> None:
     """a filter on two members of JSON"""
     trial.fill()
-    condition: str = f"quantity > 5 and country = '{trial.orders.all[0].country}'"
+    country: str = trial.orders.all[0].country
+    condition: str = f"quantity > 5 and country = '{country}'"
     check(from_json(timed(trial, "consume", trial.topic, "--where", condition)),
-          trial.orders.table.filter((pyarrow.compute.field("quantity") > 5) & (pyarrow.compute.field("country") == trial.orders.all[0].country)))
+          trial.orders.having("country", country).filter(pyarrow.compute.field("quantity") > 5))
     trial.beside_duckdb(f"FROM '{trial.orders.json}' WHERE {condition}")
 
 
@@ -160,8 +185,7 @@ def get_by(trial: Trial) -> None:
     trial.fill("cleanup.policy=compact", "strom.index=key,value.country")
     trial.await_index()
     country: str = trial.orders.all[0].country
-    check(from_json(timed(trial, "get", trial.topic, "--by", f"value.country={country}", "--format", "%s\\n")),
-          trial.orders.table.filter(pyarrow.compute.field("country") == country))
+    check(from_json(timed(trial, "get", trial.topic, "--by", f"value.country={country}", "--format", "%s\\n")), trial.orders.having("country", country))
 
 
 @ROWS.add(50_000, peer=DUCKDB)
@@ -193,8 +217,20 @@ def load_variants(trial: Trial) -> None:
     """JSON Lines with a Variant"""
     path: Path = with_variants(trial)
     timed(trial, "table", "load", trial.topic, path, "--type", "payload=variant")
-    check(from_json("\n".join(trial.read(variants="json")["payload"].to_pylist()).encode()), trial.orders.table)
+    check(from_texts(trial.read(variants="json")["payload"]), trial.orders.table)
     trial.beside_duckdb(f"CREATE TABLE orders AS SELECT * REPLACE (to_json(payload) AS payload) FROM '{path}'")
+
+
+@ROWS.add(10_000)
+def load_widen(trial: Trial) -> None:
+    """a file in UTF-16 adds columns to a table in plain JSON"""
+    first: Any = trial.orders.table.slice(0, 1).select(COMPARED.names)
+    export(first, trial.folder / "first.csv")
+    trial.command("table", "load", trial.topic, trial.folder / "first.csv", "--format", "plain-json")
+    (trial.folder / "wide.csv").write_text(trial.orders.csv.read_text(), "utf-16")
+    timed(trial, "table", "load", trial.topic, trial.folder / "wide.csv", "--widen", "--encoding", "UTF-16")
+    check(found := trial.read(), first, trial.orders.table)
+    assert found["country"].null_count == 1, "a new column lacks values"
 
 
 @ROWS.add(20_000, peer=DUCKDB)
@@ -210,20 +246,20 @@ def load_replace(trial: Trial) -> None:
 def load_day(trial: Trial) -> None:
     """a file takes the place of one day of a hundred"""
     trial.write()
-    day: Any = changed(trial.orders.of_day(trial.day))
+    day: Any = changed(trial.orders.having("day", trial.day))
     export(day, trial.folder / "day.csv")
     timed(trial, "table", "load", trial.topic, trial.folder / "day.csv", "--replace-where", f"day = '{trial.day}'")
-    check(trial.read(), day, trial.orders.without_day(trial.day))
+    check(trial.read(), day, trial.orders.without("day", trial.day))
     trial.beside_duckdb(STORED, f"BEGIN; DELETE FROM orders WHERE day = '{trial.day}'; INSERT INTO orders FROM '{trial.folder}/day.csv'; COMMIT")
 
 
-@ROWS.add(30, "MB")
+@ROWS.add(3, "× 10 MB")
 def refuse_load(trial: Trial) -> None:
     """a file without line ends, within 100 MiB"""
     refuse(trial, "table", "load", trial.topic)
 
 
-@ROWS.add(30, "MB")
+@ROWS.add(3, "× 10 MB")
 def refuse_produce(trial: Trial) -> None:
     """the same as records"""
     refuse(trial, "produce", trial.topic, "--file")
@@ -233,7 +269,8 @@ def refuse_produce(trial: Trial) -> None:
 def refuse_dry_run(trial: Trial) -> None:
     """a dry run with a cell that is larger than a record"""
     (trial.folder / "cell.csv").write_text(f"id,note\n1,{trial.chance.randbytes(trial.count * 500_000).hex()}x\n")
-    timed(trial, "table", "load", trial.topic, trial.folder / "cell.csv", "--dry-run", code=1)
+    complaint: bytes = timed(trial, "table", "load", trial.topic, trial.folder / "cell.csv", "--dry-run", code=1)
+    assert b"line 2" in complaint, complaint
 
 
 @ROWS.add(50_000, peer=DUCKDB)
@@ -265,10 +302,9 @@ def read_list(trial: Trial) -> None:
     """`in (…)` over 200,000 orders"""
     trial.some_orders(200_000)
     trial.write()
-    products: Any = trial.sample(trial.count)["product"]
-    condition: str = f"product in ({', '.join(map(repr, products.to_pylist()))})"
-    check(from_csv(timed(trial, "table", "read", trial.topic, "--where", condition)),
-          trial.orders.table.filter(pyarrow.compute.field("product").isin(products)))
+    products: list[str] = trial.sample(trial.count)["product"].to_pylist()
+    condition: str = f"product in ({', '.join(map(repr, products))})"
+    check(from_csv(timed(trial, "table", "read", trial.topic, "--where", condition)), trial.orders.having("product", *products))
     trial.beside_duckdb(STORED, f"COPY (FROM orders WHERE {condition}) TO '{trial.folder}/peer.csv'")
 
 
@@ -286,7 +322,7 @@ def delete(trial: Trial) -> None:
     trial.write()
     country: str = trial.orders.all[0].country
     timed(trial, "table", "delete", trial.topic, "--where", f"country = '{country}'")
-    check(trial.read(), trial.orders.table.filter(pyarrow.compute.field("country") != country))
+    check(trial.read(), trial.orders.without("country", country))
     trial.beside_duckdb(STORED, f"DELETE FROM orders WHERE country = '{country}'")
 
 
@@ -294,6 +330,8 @@ def delete(trial: Trial) -> None:
 def lake_commit(trial: Trial) -> None:
     """new rows go to Iceberg, Delta, Hudi and Paimon"""
     commit(trial, trial.orders.table, {"strom.lake": "iceberg,delta,hudi,paimon"})
+    status: Any = json.loads(trial.command("lake", "status", "--json"))[0]
+    assert len(status["formats"]) == 4 and not status["error"] and not status["remarks"], status
     trial.beside_duckdb(STORED, f"COPY orders TO '{trial.folder}/peer.parquet' (COMPRESSION zstd)")
 
 
@@ -324,7 +362,7 @@ def lake_delete(trial: Trial) -> None:
     flush(trial)
     customer: str = trial.orders.all[0].customer
     timed(trial, "lake", "delete", trial.topic, "--where", f"customer = '{customer}'")
-    check_lake(trial, trial.orders.table.filter(pyarrow.compute.field("customer") != customer))
+    check_lake(trial, trial.orders.without("customer", customer))
 
 
 @ROWS.add(20_000)
@@ -341,7 +379,7 @@ def rescale(trial: Trial) -> None:
     trial.fill(*INDEXED, partitions=2)
     trial.await_index()
     timed(trial, "topic", "rescale", trial.topic, "--partitions", 6)
-    check(from_json(trial.command("get", trial.topic, "--prefix", "", "--format", "%s\\n")), trial.orders.table)
+    trial.check_keys()
 
 
 @ROWS.add(50_000)
@@ -361,26 +399,84 @@ def mirror_checkpoint(trial: Trial) -> None:
     offsets: dict[str, int] = commit_offsets(trial, admin(trial))
     standby: Any = trial.start()
     timed(trial, "mirror", "--from", trial.address, "--until-caught-up", to=standby.bootstrap)
-    assert set(trial.command("group", "list", to=standby.bootstrap).decode().split()) >= set(offsets), "groups are missing"
+    assert stored_offsets(trial, admin(trial, standby.bootstrap)) == offsets, "wrong offsets"
     trial.until(lambda: lags(Api(standby))[trial.topic] < float("inf"), "the checkpoint")
 
 
 @ROWS.add(10, "topics")
 def mirror_switch(trial: Trial) -> None:
     """a primary and its standby change places"""
-    trial.some_orders(2000)
-    trial.create(partitions=1, topics=[trial.topic, *(f"{trial.topic}-{number}" for number in range(1, trial.count))])
-    standby: Any = trial.start()
-    trial.command("mirror", "--from", trial.address, "--until-caught-up", to=standby.bootstrap)
+    standby: Any = with_standby(trial)
     trial.produce()
     timed(trial, "mirror", "switch", "--from", trial.address, to=standby.bootstrap)
     trial.check_records(standby.bootstrap)
 
 
+@ROWS.add(10, "topics")
+def mirror_failover(trial: Trial) -> None:
+    """`mirror finish --force`"""
+    standby: Any = with_standby(trial)
+    timed(trial, "mirror", "finish", "--from", trial.address, "--force", to=standby.bootstrap)
+    trial.command("produce", trial.topic, "-K", "\t", "--file", trial.orders.lines, to=standby.bootstrap)
+    trial.check_records(standby.bootstrap)
+
+
+@ROWS.add(20_000)
+def reassign(trial: Trial) -> None:
+    """six partitions move to another broker"""
+    trial.broker = trial.start(count=2)
+    trial.command("topic", "create", trial.topic, "--replica-assignment", ",".join("1" * 6))
+    trial.produce()
+    timed(trial, "topic", "reassign", trial.topic, "--to", 2, "--wait")
+    assert [each["ReplicaNodes"] for each in partitions_of(trial.address, trial.topic)] == [[2]] * 6, "a partition has stayed"
+    trial.check_records()
+
+
+@ROWS.add(100)
+def redrive(trial: Trial) -> None:
+    """dead letters go back to their topic"""
+    trial.create(topics=[trial.topic, "failed"])
+    trial.produce(topic="failed")
+    timed(trial, "topic", "redrive", "failed", "--source", trial.topic)
+    trial.check_records()
+
+
+@ROWS.add(20_000)
+def log_dump(trial: Trial) -> None:
+    """the records of a partition's files"""
+    trial.fill(partitions=1)
+    with trial.timed():
+        text: bytes = trial.execute(trial.run.broker.program, "log", "dump", f"{trial.broker.data}/{trial.topic}-0")
+    assert text.count(b"customer-") == trial.count, "records are missing"
+
+
+@ROWS.add(30, "schemas")
+def schema_import(trial: Trial) -> None:
+    """an export goes into an empty registry"""
+    with_subjects(trial)
+    (trial.folder / "schemas.json").write_bytes(exported := trial.command("schema", "export"))
+    trial.pids.clear()
+    other: Any = trial.start()
+    timed(trial, "schema", "import", trial.folder / "schemas.json", to=other.bootstrap)
+    assert json.loads(trial.command("schema", "export", to=other.bootstrap))["schemas"] == json.loads(exported)["schemas"], "the registries differ"
+
+
+@ROWS.add(100, "connections")
+def clients(trial: Trial) -> None:
+    """the list of all clients"""
+    for name in trial.names:
+        connection: socket.socket = trial.enter_context(socket.create_connection(("127.0.0.1", trial.broker.port), PATIENCE))
+        # ApiVersions tells the broker the client's id.
+        connection.sendall(struct.pack(">ihhih", 10 + len(name), 18, 0, 1, len(name)) + name.encode())
+        connection.recv(4096)
+    found: Any = json.loads(timed(trial, "clients", "--sample", "100ms", "--json"))
+    assert {each["clientId"] for each in found["clients"]} >= set(trial.names), "clients are missing"
+
+
 @ROWS.add(100, "topics")
 def apply(trial: Trial) -> None:
     """a cluster file creates its topics"""
-    trial.create("retention.ms=2592000000", partitions=1, topics=[f"{trial.topic}-{number}" for number in range(trial.count)])
+    trial.create("retention.ms=2592000000", partitions=1, topics=trial.names)
     (trial.folder / "cluster.yaml").write_bytes(declared := trial.command("export"))
     trial.pids.clear()
     other: Any = trial.start()

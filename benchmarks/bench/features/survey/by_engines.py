@@ -7,14 +7,17 @@ from typing import Any
 
 import pyarrow.compute
 from build import FLINK_21, SPARK_VERSIONS
-from tables.engines.shells import Flink, Spark, brokers
+from tables.engines.shells import BOUNDED, Flink, Spark, brokers
 
-from ... import proc
 from .orders import changed, check
 from .trial import Rows, Trial
 
 ROWS: Rows = Rows()
 COLUMNS: str = "id, customer, product, quantity, price"
+#: Flink's primary keys must not be nullable.
+KEYED_COLUMNS: str = COLUMNS.replace("id", "coalesce(id, 0)", 1)
+#: Without the pause, a slow machine spends the whole interval on the next transaction's producer.
+CHECKPOINTS: dict[str, str] = {"execution.checkpointing.interval": "1 s", "execution.checkpointing.min-pause": "1 s"}
 
 
 @contextlib.contextmanager
@@ -22,6 +25,8 @@ def started(run: Any) -> Iterator[Any]:
     """All rows of an engine share its JVMs and a broker. A first job has loaded the classes for reading and writing."""
     shell, version = (Flink, FLINK_21) if run.case.key.endswith("flink") else (Spark, SPARK_VERSIONS[-1])
     with brokers(1, has_logins=True, program=run.broker.program) as cluster, shell(cluster, version) as engine:
+        if isinstance(engine, Flink):
+            engine.servers.task_managers = 1
         engine.batch("CREATE TABLE warming (id BIGINT)", "INSERT INTO warming VALUES (1)", "SELECT sum(id) FROM warming")
         yield engine
 
@@ -32,9 +37,28 @@ def engine_of(trial: Trial) -> Any:
     trial.broker = engine.cluster.nodes[0]
     trial.api = engine.api
     trial.pids = [trial.broker.pid]
-    jvms: list[Any] = [engine.process, *(engine.servers.processes if isinstance(engine, Flink) else [])]
-    trial.client_seconds = lambda: sum(proc.cpu_clock(each.pid) for each in jvms)
+    trial.engine_pids = [each.pid for each in [engine.process, *(engine.servers.processes if isinstance(engine, Flink) else [])]]
     return engine
+
+
+def with_copy(trial: Trial, rows: int = 0, **options: Any) -> str:
+    """Writes the orders, and creates a second table with `COLUMNS` and so many changed orders. Returns its name."""
+    trial.write()
+    trial.write(changed(trial.orders.table.slice(0, rows).select(COLUMNS.split(", "))), f"{trial.topic}-copy", **options)
+    return f"{trial.topic}-copy"
+
+
+def copy_stream(trial: Trial, options: dict[str, str]) -> None:
+    """Times a stream that ends behind the last order. `options` are those of its sink."""
+    engine: Any = engine_of(trial)
+    copy: str = with_copy(trial)
+    with trial.timed():
+        if isinstance(engine, Flink):
+            hint: str = f"/*+ OPTIONS({', '.join(f'{name!r} = {value!r}' for name, value in options.items())}) */"
+            engine.sql(f"INSERT INTO `{copy}` {hint} SELECT {COLUMNS} FROM `{trial.topic}` {BOUNDED}", settings=CHECKPOINTS)
+        else:
+            engine.stream(f"strom.`{trial.topic}`", COLUMNS.split(", "), f"strom.`{copy}`", {}, options)
+    check(trial.read(copy), trial.orders.table)
 
 
 @ROWS.add(20_000)
@@ -51,22 +75,43 @@ def read(trial: Trial) -> None:
 def write_keyed(trial: Trial) -> None:
     """a copy into a table with a primary key"""
     engine: Any = engine_of(trial)
-    trial.write()
-    trial.write(changed(trial.orders.table.slice(0, 1).select(COLUMNS.split(", "))), f"{trial.topic}-copy", primary_key="id")
+    copy: str = with_copy(trial, primary_key="id")
     with trial.timed():
-        engine.batch(f"INSERT INTO `{trial.topic}-copy` SELECT {COLUMNS.replace('id', 'coalesce(id, 0)')} FROM `{trial.topic}`")
-    check(trial.read(f"{trial.topic}-copy"), trial.orders.table)
+        engine.batch(f"INSERT INTO `{copy}` SELECT {KEYED_COLUMNS} FROM `{trial.topic}`")
+    check(trial.read(copy), trial.orders.table)
+
+
+@ROWS.add(10_000)
+def stream(trial: Trial) -> None:
+    """a stream copies a table"""
+    copy_stream(trial, {"sink.delivery-guarantee": "at-least-once"})
+
+
+@ROWS.add(10_000)
+def stream_once(trial: Trial) -> None:
+    """the same exactly once"""
+    copy_stream(trial, {"sink.delivery-guarantee": "exactly-once", "sink.transactional-id-prefix": trial.topic})
+
+
+@ROWS.add(5000, "rows")
+def update(trial: Trial) -> None:
+    """`UPDATE` of a tenth of the rows"""
+    engine: Any = engine_of(trial)
+    trial.write_keyed()
+    country: str = trial.orders.all[0].country
+    with trial.timed():
+        engine.batch(f"UPDATE `{trial.topic}` SET quantity = quantity + 10 WHERE country = '{country}'")
+    check(trial.read(), changed(trial.orders.having("country", country)), trial.orders.without("country", country))
 
 
 @ROWS.add(10_000)
 def overwrite(trial: Trial) -> None:
     """`INSERT OVERWRITE` of all rows"""
     engine: Any = engine_of(trial)
-    trial.write()
-    trial.write(changed(trial.orders.table.select(COLUMNS.split(", "))), f"{trial.topic}-copy")
+    copy: str = with_copy(trial, trial.count)
     with trial.timed():
-        engine.batch(f"INSERT OVERWRITE `{trial.topic}-copy` SELECT {COLUMNS} FROM `{trial.topic}`")
-    check(trial.read(f"{trial.topic}-copy"), trial.orders.table)
+        engine.batch(f"INSERT OVERWRITE `{copy}` SELECT {COLUMNS} FROM `{trial.topic}`")
+    check(trial.read(copy), trial.orders.table)
 
 
 @ROWS.add(20_000)
@@ -76,4 +121,4 @@ def delete(trial: Trial) -> None:
     trial.write()
     with trial.timed():
         engine.batch(f"DELETE FROM `{trial.topic}` WHERE `day` = DATE '{trial.day}'")
-    check(trial.read(), trial.orders.without_day(trial.day))
+    check(trial.read(), trial.orders.without("day", trial.day))

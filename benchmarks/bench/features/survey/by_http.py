@@ -1,27 +1,50 @@
 """Rows for the HTTP API. Only the broker's time counts."""
 # The libraries of the benchmarks and tests are not typed.
 # mypy: disable-error-code="import-not-found,import-untyped,no-untyped-call"
+import http.client
 import json
+import ssl
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
 import pyarrow
 import pyarrow.compute
 import pyarrow.ipc
+from lib.api import Api
+from lib.certificates import Certificates
+from lib.cluster import free_ports
 from lib.records import read_all, register, request
 
+from ...orders import Order
 from ...survey_table import DUCKDB
-from .by_command import STORED, with_variants
-from .orders import COMPARED, changed, check
-from .trial import INDEXED, Rows, Trial, from_json
+from .by_command import STORED, with_subjects, with_variants
+from .by_kafka import metric
+from .orders import COMPARED, changed, check, from_texts
+from .trial import INDEXED, PATIENCE, Rows, Trial
 
 ROWS: Rows = Rows()
 #: The most changes or records, and the most keys, that a call may have.
 MAX_ROWS: int = 10_000
 MAX_KEYS: int = 1000
+PROXY_JSON: str = "application/vnd.kafka.json.v2+json"
 #: The memory limit of the broker with many schema versions, and what docs/reference/sizing.md allows it to grow by, in MiB.
 LIMIT_MIB: int = 64
 MAX_GROWTH_MIB: int = 203
+
+
+class TlsApi(Api):  # type: ignore[misc]
+    """Starts a broker whose second admin listener has TLS, and calls that one."""
+
+    def __init__(self, trial: Trial) -> None:
+        certificates: Any = Certificates(str(trial.folder))
+        self.port: int = next(free_ports(1))
+        trial.broker = trial.start(f"strom.admin.listener=HTTP://127.0.0.1:0,HTTPS://127.0.0.1:{self.port}",
+                                   f"ssl.keystore.location={certificates.broker()}")
+        self.trust: ssl.SSLContext = ssl.create_default_context(cafile=certificates.authority)
+        super().__init__(trial.broker)
+
+    def connect(self) -> http.client.HTTPConnection:
+        return http.client.HTTPSConnection("127.0.0.1", self.port, timeout=PATIENCE, context=self.trust)
 
 
 def call(trial: Trial, path: str, body: object = None, **query: object) -> tuple[bytes, Any]:
@@ -51,6 +74,10 @@ def pages(trial: Trial, **query: object) -> Any:
     return pyarrow.concat_tables(found)
 
 
+def as_records(orders: list[Order]) -> dict[str, Any]:
+    return {"records": [{"key": str(each.id), "value": each._asdict()} for each in orders]}
+
+
 def values_of(records: list[Any]) -> Any:
     return pyarrow.Table.from_pylist([each["value"] for each in records], COMPARED)
 
@@ -58,9 +85,10 @@ def values_of(records: list[Any]) -> Any:
 def with_versions(trial: Trial) -> None:
     """Gives a topic with one row `count` versions of a schema, each with one more field."""
     trial.create(partitions=1)
+    kinds: list[str] = ["string", "string", *trial.chance.choices(["string", "long", "double"], k=98 + trial.count)]
+    fields: list[Any] = [{"name": f"f{number}", "type": ["null", kind], "default": None} for number, kind in enumerate(kinds)]
     for count in range(101, 101 + trial.count):
-        fields: list[Any] = [{"name": f"f{number}", "type": ["null", "string"], "default": None} for number in range(count)]
-        register(trial.api, f"{trial.topic}-value", {"type": "record", "name": "Row", "fields": fields})
+        register(trial.api, f"{trial.topic}-value", {"type": "record", "name": "Row", "fields": fields[:count]})
     call(trial, "rows", {"rows": [{"insert": {"f1": "0"}}]})
 
 
@@ -74,7 +102,25 @@ def records_write(trial: Trial) -> None:
     trial.create()
     with trial.timed():
         for piece in pieces(trial.orders.all, MAX_ROWS):
-            call(trial, "records", {"records": [{"key": str(each.id), "value": each._asdict()} for each in piece]})
+            call(trial, "records", as_records(piece))
+    trial.check_records()
+
+
+@ROWS.add(10_000)
+def records_write_tls(trial: Trial) -> None:
+    """the same with TLS"""
+    trial.api = TlsApi(trial)
+    records_write(trial)
+
+
+@ROWS.add(10_000)
+def records_proxy(trial: Trial) -> None:
+    """the same by the call of Confluent's REST Proxy"""
+    trial.create()
+    with trial.timed():
+        for piece in pieces(trial.orders.all, MAX_ROWS):
+            with request(trial.api, f"/topics/{trial.topic}", json.dumps(as_records(piece)), {"Content-Type": PROXY_JSON}) as answer:
+                assert len(json.load(answer)["offsets"]) == len(piece), "offsets are missing"
     trial.check_records()
 
 
@@ -93,7 +139,7 @@ def records_search(trial: Trial) -> None:
     trial.fill()
     with trial.timed():
         records: list[Any] = read_all(trial.api, f"/topics/{trial.topic}/records", search=trial.orders.all[0].product)
-    check(values_of(records), trial.orders.table.filter(pyarrow.compute.field("product") == trial.orders.all[0].product))
+    check(values_of(records), trial.orders.having("product", trial.orders.all[0].product))
 
 
 @ROWS.add(2000, "keys")
@@ -136,13 +182,42 @@ def rows_read(trial: Trial) -> None:
     trial.beside_duckdb(STORED, "FROM orders")
 
 
+@ROWS.add(50_000, peer=DUCKDB)
+def rows_read_tls(trial: Trial) -> None:
+    """the same with TLS"""
+    trial.api = TlsApi(trial)
+    rows_read(trial)
+
+
+@ROWS.add(5000, "updates")
+def rows_changes(trial: Trial) -> None:
+    """GET `/rows` with the old row of each update"""
+    trial.write(changed(trial.orders.table), primary_key="id", partitions=1, configs={"strom.changes": "true"})
+    trial.write_keyed()
+    with trial.timed():
+        found: Any = pages(trial, columns="id,customer,quantity,__change", changes="true")
+    for change, expected in ("-U", changed(trial.orders.table)), ("+U", trial.orders.table):
+        check(found.filter(pyarrow.compute.field("__change") == change), expected)
+
+
 @ROWS.add(10_000)
 def rows_variants(trial: Trial) -> None:
     """GET `/rows` with Variants as JSON"""
     trial.command("table", "load", trial.topic, with_variants(trial), "--type", "payload=variant", "--partitions", 1)
     with trial.timed():
         found: Any = pages(trial, columns="payload", variants="json")
-    check(from_json("\n".join(found["payload"].to_pylist()).encode()), trial.orders.table)
+    check(from_texts(found["payload"]), trial.orders.table)
+
+
+@ROWS.add(10_000)
+def alter(trial: Trial) -> None:
+    """PATCH `/table` makes a long a double, if no row changes"""
+    trial.write()
+    with trial.timed():
+        status, answer = trial.api.send("PATCH", f"/topics/{trial.topic}/table", {"modify": [{"name": "quantity", "type": "double"}]})
+    assert status == 200, answer
+    check(found := trial.read(), trial.orders.table)
+    assert found["quantity"].type == pyarrow.float64(), "the type has stayed"
 
 
 @ROWS.add(2000, "keys")
@@ -168,8 +243,7 @@ def lookups_single(trial: Trial) -> None:
 def schemas(trial: Trial) -> None:
     """the registry takes new subjects"""
     with trial.timed():
-        ids: set[int] = {register(trial.api, f"subject-{number}", {"type": "fixed", "name": f"T{number}", "size": trial.chance.randrange(1, 99)})[0]
-                         for number in range(trial.count)}
+        ids: set[int] = with_subjects(trial)
     assert len(ids) == trial.count, "an id was given twice"
 
 
@@ -199,10 +273,10 @@ def versions_neighbours(trial: Trial) -> None:
 @ROWS.add(100, "topics")
 def overview(trial: Trial) -> None:
     """the lists of topics and tables, and the metrics"""
-    trial.create(partitions=3, topics=[f"{trial.topic}-{number}" for number in range(trial.count)])
+    trial.create(partitions=3, topics=trial.names)
     with trial.timed():
-        for path in f"/api/v1/topics?limit={trial.count}", "/api/v1/sql-tables", "/metrics":
-            with request(trial.api, path) as answer:
-                text: bytes = answer.read()
-            assert answer.status == 200, text
-            assert "/topics" not in path or text.count(trial.topic.encode()) == trial.count, "topics are missing"
+        topics: Any = trial.api.send("GET", "/topics", limit=trial.count)[1]["topics"]
+        tables: Any = trial.api.send("GET", "/sql-tables")
+        counted: float = metric(trial, "strom_topics")
+    assert {each["topic"] for each in topics} == set(trial.names), "topics are missing"
+    assert tables == (200, []) and counted >= trial.count, (tables, counted)

@@ -1,35 +1,42 @@
 """Rows for Kafka's protocol. The clients are kcat and librdkafka, and only the brokers' time counts."""
 # The libraries of the benchmarks and tests are not typed.
 # mypy: disable-error-code="import-not-found,import-untyped,no-untyped-call"
-import collections
 import json
+import signal
 import time
+from pathlib import Path
 from typing import Any
 
-import pyarrow.compute
 from confluent_kafka import ConsumerGroupTopicPartitions, Producer, TopicPartition
-from confluent_kafka.admin import AdminClient, NewTopic
-from lib.records import request
+from confluent_kafka.admin import AclBinding, AclBindingFilter, AdminClient, NewTopic
+from lib.certificates import Certificates
+from lib.cluster import free_ports
+from lib.records import register, request, write
 
-from ...orders import Order, as_json
+from ...orders import AVRO, Order, as_avro, as_json
 from ...survey_table import KAFKA
-from .orders import check
-from .trial import INDEXED, PATIENCE, Rows, Trial, from_json
+from .orders import check, from_json
+from .trial import INDEXED, PATIENCE, Rows, Trial
 
 ROWS: Rows = Rows()
 
 
-def admin(trial: Trial) -> Any:
-    return AdminClient({"bootstrap.servers": trial.address})
+def admin(trial: Trial, to: str = "") -> Any:
+    return AdminClient({"bootstrap.servers": to or trial.address, "log_level": 0})
 
 
 def commit_offsets(trial: Trial, client: Any) -> dict[str, int]:
     """Gives `count` groups an offset in partition 0, and returns these."""
-    offsets: dict[str, int] = {f"{trial.topic}-{number}": trial.chance.randrange(10) for number in range(trial.count)}
+    offsets: dict[str, int] = {name: trial.chance.randrange(10) for name in trial.names}
     for answers in [client.alter_consumer_group_offsets([ConsumerGroupTopicPartitions(group, [TopicPartition(trial.topic, 0, offset)])])
                     for group, offset in offsets.items()]:
         next(iter(answers.values())).result(PATIENCE)
     return offsets
+
+
+def stored_offsets(trial: Trial, client: Any) -> dict[str, int]:
+    answers: list[Any] = [client.list_consumer_group_offsets([ConsumerGroupTopicPartitions(name)])[name] for name in trial.names]
+    return {name: answer.result(PATIENCE).topic_partitions[0].offset for name, answer in zip(trial.names, answers)}
 
 
 def metric(trial: Trial, name: str) -> float:
@@ -37,10 +44,23 @@ def metric(trial: Trial, name: str) -> float:
         return float(answer.read().decode().partition(f"\n{name} ")[2].split()[0])
 
 
+def await_merge(trial: Trial) -> None:
+    trial.until(lambda: trial.api.send("GET", f"/topics/{trial.topic}")[1]["merging"]["lag"] == 0, "the merge")
+
+
+def with_tls(trial: Trial, protocol: str = "SSL") -> None:
+    """Starts a broker whose second listener has TLS. Only the clients that are measured use that one."""
+    certificates: Any = Certificates(str(trial.folder))
+    address: str = f"127.0.0.1:{next(free_ports(1))}"
+    trial.broker = trial.start(f"listeners=PLAINTEXT://127.0.0.1:0,{protocol}://{address}", f"ssl.keystore.location={certificates.broker()}",
+                               "sasl.enabled.mechanisms=SCRAM-SHA-512")
+    trial.access = {"metadata.broker.list": address, "security.protocol": protocol, "ssl.ca.location": certificates.authority}
+
+
 def timed_produce(trial: Trial, *words: str) -> None:
-    assert trial.orders.lines
+    lines: Path = trial.orders.lines
     with trial.timed():
-        trial.produce(*words)
+        trial.produce(*words, lines=lines)
     trial.check_records()
 
 
@@ -56,6 +76,13 @@ def produce_gzip(trial: Trial) -> None:
     """the same with gzip"""
     trial.create()
     timed_produce(trial, "-z", "gzip")
+
+
+@ROWS.add(50_000)
+def produce_tls(trial: Trial) -> None:
+    """the same with TLS, and without gzip"""
+    with_tls(trial)
+    produce(trial)
 
 
 @ROWS.add(20_000)
@@ -84,13 +111,23 @@ def produce_table(trial: Trial) -> None:
 
 
 @ROWS.add(20_000)
+def produce_validated(trial: Trial) -> None:
+    """Avro, whose schema ids and payloads are validated"""
+    trial.create("confluent.value.schema.validation=true", "strom.payload.validation=true")
+    schema_id: bytes = register(trial.api, f"{trial.topic}-value", AVRO)[1]
+    with trial.timed():
+        write(trial.api, trial.topic, (schema_id + as_avro(each) for each in trial.orders.all), queue_buffering_max_messages=0)
+    check(trial.read(), trial.orders.table)
+
+
+@ROWS.add(20_000)
 def produce_indexed(trial: Trial) -> None:
     """to a topic with an index of keys"""
     trial.create(*INDEXED)
     with trial.timed():
         trial.produce()
         trial.await_index()
-    assert trial.command("get", trial.topic, trial.orders.all[-1].id).strip() == as_json(trial.orders.all[-1]), "a wrong record"
+    trial.check_keys()
 
 
 @ROWS.add(50_000, peer=KAFKA)
@@ -102,6 +139,48 @@ def consume(trial: Trial) -> None:
     check(from_json(lines), trial.orders.table)
 
 
+@ROWS.add(50_000)
+def consume_tls(trial: Trial) -> None:
+    """the same with TLS"""
+    with_tls(trial)
+    consume(trial)
+
+
+@ROWS.add(10, "logins")
+def logins(trial: Trial) -> None:
+    """each has a handshake of TLS, and SCRAM"""
+    with_tls(trial, "SASL_SSL")
+    (trial.folder / "password").write_text(password := trial.chance.randbytes(12).hex())
+    trial.command("user", "add", "ann", "--password-file", trial.folder / "password")
+    trial.create(partitions=1)
+    login: dict[str, str] = {"sasl.mechanism": "SCRAM-SHA-512", "sasl.username": "ann", "sasl.password": password}
+    with trial.timed():
+        for _ in range(trial.count):
+            assert trial.topic in AdminClient(trial.access | login).list_topics(timeout=PATIENCE).topics, "the topic is missing"
+
+
+@ROWS.add(100, "ACLs")
+def acls(trial: Trial) -> None:
+    """CreateAcls, and DescribeAcls of all"""
+    trial.broker = trial.start("authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer", "super.users=User:ANONYMOUS")
+    client: Any = admin(trial)
+    wanted: list[Any] = [AclBinding("TOPIC", name, "LITERAL", f"User:{trial.chance.randrange(99)}", "*", "READ", "ALLOW") for name in trial.names]
+    with trial.timed():
+        for answer in client.create_acls(wanted).values():
+            answer.result(PATIENCE)
+        found: list[Any] = client.describe_acls(AclBindingFilter("ANY", None, "ANY", None, None, "ANY", "ANY")).result(PATIENCE)
+    assert sorted(found) == sorted(wanted), "wrong ACLs"
+
+
+@ROWS.add(20_000)
+def restart(trial: Trial) -> None:
+    """a start after kill -9"""
+    trial.fill()
+    with trial.timed():
+        trial.pids = [trial.broker.restart(signal.SIGKILL).pid]
+    trial.check_records()
+
+
 @ROWS.add(20_000)
 def tier(trial: Trial) -> None:
     """segments of 1 MiB go to the object store, and are read from there"""
@@ -109,6 +188,7 @@ def tier(trial: Trial) -> None:
                                "log.retention.check.interval.ms=100", "log.initial.task.delay.ms=0")
     trial.create("segment.bytes=1048576", "segment.ms=1", partitions=1)
     trial.produce()
+    # One more record closes the last segment.
     trial.command("produce", trial.topic, "--whole", "--file", "/dev/null")
     with trial.timed():
         trial.command("config", "set", "--topic", trial.topic, "remote.storage.enable=true", "local.retention.ms=1")
@@ -126,7 +206,7 @@ def compaction(trial: Trial) -> None:
     trial.command("produce", trial.topic, "--whole", "--key", "last", "--file", "/dev/null")
     with trial.timed():
         trial.command("config", "set", "--topic", trial.topic, "cleanup.policy=compact")
-        trial.until(lambda: int(trial.command("consume", trial.topic, "--count", 1, "--format", "%o")) == trial.count, "compaction")
+        trial.until(lambda: trial.api.send("GET", f"/topics/{trial.topic}/records", limit=1)[1]["records"][0]["offset"] == trial.count, "compaction")
     check(from_json(trial.command("consume", trial.topic, "--count", trial.count)), trial.orders.table)
 
 
@@ -154,20 +234,17 @@ def commits(trial: Trial) -> None:
     client: Any = admin(trial)
     with trial.timed():
         offsets: dict[str, int] = commit_offsets(trial, client)
-    group: str = trial.chance.choice(list(offsets))
-    stored: Any = client.list_consumer_group_offsets([ConsumerGroupTopicPartitions(group)])[group].result(PATIENCE)
-    assert stored.topic_partitions[0].offset == offsets[group], "a wrong offset"
+    assert stored_offsets(trial, client) == offsets, "wrong offsets"
 
 
 @ROWS.add(100, "topics", KAFKA)
 def topics(trial: Trial) -> None:
     """CreateTopics, and the metadata of all"""
     client: Any = admin(trial)
-    names: set[str] = {f"{trial.topic}-{number}" for number in range(trial.count)}
     with trial.timed():
-        for answer in client.create_topics([NewTopic(name, 1) for name in sorted(names)]).values():
+        for answer in client.create_topics([NewTopic(name, 1) for name in trial.names]).values():
             answer.result(PATIENCE)
-        trial.until(lambda: names <= set(client.list_topics(timeout=PATIENCE).topics), "the topics")
+        trial.until(lambda: set(trial.names) <= set(client.list_topics(timeout=PATIENCE).topics), "the topics")
 
 
 @ROWS.add(20_000)
@@ -177,11 +254,10 @@ def merge(trial: Trial) -> None:
     (trial.folder / "changes").write_text("".join(f'{each.product}\t{{"quantity":{each.quantity}}}\n' for each in trial.orders.all))
     with trial.timed():
         trial.produce(topic=f"{trial.topic}__in", lines=trial.folder / "changes")
-        trial.until(lambda: trial.api.send("GET", f"/topics/{trial.topic}")[1]["merging"]["lag"] == 0, "the merge")
-    sums: collections.Counter[str] = collections.Counter()
-    for line in trial.command("get", trial.topic, "--prefix", "").decode().splitlines():
-        sums[line.partition("\t")[0]] = json.loads(line.partition("\t")[2])["quantity"]
-    assert sums.total() == pyarrow.compute.sum(trial.orders.table["quantity"]).as_py(), "wrong sums"
+        await_merge(trial)
+    rows: list[list[str]] = [line.split("\t") for line in trial.command("get", trial.topic, "--prefix", "").decode().splitlines()]
+    sums: Any = trial.orders.table.group_by("product").aggregate([("quantity", "sum")]).sort_by("product")
+    assert sorted((key, json.loads(value)["quantity"]) for key, value in rows) == list(zip(*sums.to_pydict().values())), "wrong sums"
 
 
 @ROWS.add(10_000, "rows")
@@ -189,7 +265,7 @@ def merge_expiry(trial: Trial) -> None:
     """all rows of a merged table expire"""
     trial.create("strom.merge=last", "strom.keys.partitioner=murmur2", "strom.merge.expiry.ms=86400000")
     trial.produce(topic=f"{trial.topic}__in")
-    trial.until(lambda: trial.api.send("GET", f"/topics/{trial.topic}")[1]["merging"]["lag"] == 0, "the merge")
+    await_merge(trial)
     with trial.timed():
         trial.command("config", "set", "--topic", trial.topic, "strom.merge.expiry.ms=1000")
         trial.until(lambda: metric(trial, "strom_merge_expired_rows_total") == trial.count, "the expiry")
@@ -199,15 +275,14 @@ def merge_expiry(trial: Trial) -> None:
 @ROWS.add(20, "tables")
 def merge_idle(trial: Trial) -> None:
     """merged tables get no change for a second"""
-    names: list[str] = [f"{trial.topic}-{number}" for number in range(trial.count)]
-    trial.create("strom.merge=last", partitions=1, topics=names)
+    trial.create("strom.merge=last", partitions=1, topics=trial.names)
     producer: Any = Producer({"bootstrap.servers": trial.address})
-    for name in names:
+    for name in trial.names:
         producer.produce(f"{name}__in", '{"n":1}', "k")
     assert producer.flush(PATIENCE) == 0
     del producer
-    for name in names:
+    for name in trial.names:
         trial.until(lambda: trial.api.send("GET", f"/topics/{name}/keys/k")[0] == 200, "the merge")
     with trial.timed(settles=False):
         time.sleep(1)
-    assert trial.command("get", names[-1], "k").strip() == b'{"n":1}', "a wrong row"
+    assert trial.command("get", trial.names[-1], "k").strip() == b'{"n":1}', "a wrong row"

@@ -3,6 +3,8 @@
 # mypy: disable-error-code="import-not-found,import-untyped,no-untyped-call"
 import datetime
 import functools
+import gc
+import io
 import random
 from collections.abc import Callable
 from pathlib import Path
@@ -11,6 +13,7 @@ from typing import Any, NamedTuple
 import duckdb
 import pyarrow
 import pyarrow.compute
+import pyarrow.json
 
 from ...orders import Order, as_json, order
 
@@ -37,14 +40,14 @@ class Orders(NamedTuple):
         """In Arrow, with a further column `day`."""
         return as_table(self.seed, self.total)
 
+    def having(self, column: str, *values: object) -> Any:
+        return self.table.filter(pyarrow.compute.field(column).isin(values))
+
+    def without(self, column: str, *values: object) -> Any:
+        return self.table.filter(~pyarrow.compute.field(column).isin(values))
+
     def over_days(self, days: int) -> Any:
         return with_days(self.table.drop_columns("day"), days)
-
-    def of_day(self, day: datetime.date) -> Any:
-        return self.table.filter(pyarrow.compute.field("day") == day)
-
-    def without_day(self, day: datetime.date) -> Any:
-        return self.table.filter(pyarrow.compute.field("day") != day)
 
     @property
     def lines(self) -> Path:
@@ -69,7 +72,12 @@ class Orders(NamedTuple):
 @functools.cache
 def generated(seed: int, count: int) -> list[Order]:
     chance: random.Random = random.Random(seed)
-    return [order(chance, number) for number in chance.sample(range(10 * count), count)]
+    # The collector would go through all orders again and again, also while a row of Python is timed.
+    gc.disable()
+    made: list[Order] = [order(chance, number) for number in chance.sample(range(10 * count), count)]
+    gc.freeze()
+    gc.enable()
+    return made
 
 
 @functools.cache
@@ -93,6 +101,16 @@ def export(table: Any, path: Path) -> None:
 def changed(table: Any) -> Any:
     """The same orders with other quantities."""
     return table.set_column(table.column_names.index("quantity"), "quantity", pyarrow.compute.add(table["quantity"], 10))
+
+
+def from_json(lines: bytes, columns: Any = COMPARED) -> Any:
+    options: Any = pyarrow.json.ParseOptions(explicit_schema=columns, unexpected_field_behavior="ignore")
+    return pyarrow.json.read_json(io.BytesIO(lines), parse_options=options)
+
+
+def from_texts(column: Any) -> Any:
+    """The orders in a column of JSON."""
+    return from_json("\n".join(column.to_pylist()).encode())
 
 
 def check(found: Any, *parts: Any) -> None:

@@ -4,7 +4,6 @@
 import contextlib
 import datetime
 import functools
-import io
 import itertools
 import os
 import random
@@ -17,15 +16,14 @@ from typing import Any, NamedTuple
 
 import duckdb
 import pyarrow
-import pyarrow.json
 import strom
 from lib.api import Api
-from lib.cluster import until
+from lib.cluster import Cluster, until
 
-from ... import clusters, proc
+from ... import proc
 from ...brokers import Running
 from .. import SERVED
-from .orders import DAYS, FIRST_DAY, Orders, check
+from .orders import DAYS, FIRST_DAY, Orders, check, from_json
 
 #: The seconds after which a command or a wait fails its row.
 PATIENCE: int = 90
@@ -39,6 +37,8 @@ INDEXED: tuple[str, ...] = ("cleanup.policy=compact", "strom.index=key", "strom.
 LAKE: dict[str, str] = {"strom.lake": "iceberg", "strom.lake.commit.interval.ms": "3600000"}
 NUMBERS: Iterator[int] = itertools.count()
 
+Job = Callable[["Trial"], None]
+
 
 class Row(NamedTuple):
     key: str
@@ -46,23 +46,23 @@ class Row(NamedTuple):
     usual: int
     unit: str
     peer: str
-    job: Callable[[Any], None]
+    job: Job
 
 
 class Rows(list[Row]):
-    def add(self, usual: int, unit: str = "orders", peer: str = "") -> Callable[[Callable[[Any], None]], None]:
+    def add(self, usual: int, unit: str = "orders", peer: str = "") -> Callable[[Job], Job]:
         """Makes a row of a function. Its name is the key, and its doc string the title."""
-        return lambda job: self.append(Row(job.__name__.replace("_", "-"), job.__doc__ or "", usual, unit, peer, job))
+        def added(job: Job) -> Job:
+            self.append(Row(job.__name__.replace("_", "-"), job.__doc__ or "", usual, unit, peer, job))
+            return job
+
+        return added
 
 
 def children_seconds() -> float:
     """The CPU time of all programs that have ended."""
     used: resource.struct_rusage = resource.getrusage(resource.RUSAGE_CHILDREN)
     return used.ru_utime + used.ru_stime
-
-
-def from_json(lines: bytes) -> Any:
-    return pyarrow.json.read_json(io.BytesIO(lines))
 
 
 class Trial(contextlib.ExitStack):
@@ -81,11 +81,19 @@ class Trial(contextlib.ExitStack):
         self.cost: dict[str, Any] = {}
         #: The processes of the brokers.
         self.pids: list[int] = []
-        self.is_in_process: bool = interface == "python"
-        #: Kafka's clients and this program's HTTP are only the load, and do not count.
-        self.client_seconds: Callable[[], float] = {"command": children_seconds, "python": time.process_time}.get(interface, float)
-        self.counts_commands: bool = interface == "command"
+        #: The JVMs of an engine.
+        self.engine_pids: list[int] = []
+        # Kafka's clients and this program's HTTP are only the load, and do not count.
+        self.counts_commands: bool = interface in ("command", "python")
+        self.counts_this_process: bool = interface == "python"
         self.command_mib: float = 0
+        #: The settings of librdkafka with which kcat reaches another listener than the first.
+        self.access: dict[str, str] = {}
+
+    @functools.cached_property
+    def names(self) -> list[str]:
+        """`count` names for topics, groups or subjects."""
+        return [f"{self.topic}-{number}" for number in self.chance.sample(range(10**6), self.count)]
 
     def some_orders(self, count: int) -> Orders:
         """Replaces `orders` by so many at the full size, for a row that grows in another way."""
@@ -94,7 +102,7 @@ class Trial(contextlib.ExitStack):
 
     def start(self, *settings: str, count: int = 1) -> Any:
         """Starts a new cluster whose CPU time counts, and returns its first node."""
-        nodes: list[Any] = self.enter_context(clusters.started(count, self.run.broker.program, str(self.folder), (*SETTINGS, *settings))).nodes
+        nodes: list[Any] = self.enter_context(Cluster.joined(count, (*SETTINGS, *settings), self.run.broker.program)).nodes
         self.pids += [node.pid for node in nodes]
         return nodes[0]
 
@@ -118,24 +126,28 @@ class Trial(contextlib.ExitStack):
     def url(self) -> str:
         return f"http://{self.broker.admin}"
 
+    def client_seconds(self) -> float:
+        return (sum(map(proc.cpu_clock, self.engine_pids)) + self.counts_commands * children_seconds()
+                + self.counts_this_process * time.process_time())
+
     @contextlib.contextmanager
     def timed(self, settles: bool = True) -> Iterator[None]:
         """Measures the job, and if it `settles` also the work that the brokers do until they rest again."""
-        assert self.address
+        assert self.address, "the broker starts before the clocks"
         proc.await_rest(self.pids, MAX_SETTLING, QUIET)
         pyarrow.default_memory_pool().release_unused()
         for pid in [*self.pids, os.getpid()]:
             proc.forget_peak(pid)
         self.command_mib = 0
         own_mib: float = proc.memory(os.getpid())["rss_mib"]
-        brokers: float = sum(map(proc.cpu_clock, self.pids))
+        brokers: dict[int, float] = {pid: proc.cpu_clock(pid) for pid in self.pids}
         client: float = self.client_seconds()
         yield
         self.cost["client"] = self.client_seconds() - client
         proc.await_rest(self.pids, MAX_SETTLING * settles, QUIET)
-        self.cost["broker"] = sum(map(proc.cpu_clock, self.pids)) - brokers
+        self.cost["broker"] = sum(proc.cpu_clock(pid) - brokers.get(pid, 0) for pid in self.pids)
         self.cost["mib"] = (sum(proc.memory(pid)["peak_mib"] for pid in self.pids) + self.counts_commands * self.command_mib
-                            + self.is_in_process * (proc.memory(os.getpid())["peak_mib"] - own_mib))
+                            + self.counts_this_process * (proc.memory(os.getpid())["peak_mib"] - own_mib))
 
     def until(self, condition: Callable[[], object], what: str) -> None:
         until(condition, what, PATIENCE, pause=0.1)
@@ -155,7 +167,8 @@ class Trial(contextlib.ExitStack):
         return self.execute(self.run.broker.program, *words, "-b", to or self.address, code=code)
 
     def kcat(self, *words: object) -> bytes:
-        return self.execute("kcat", "-q", "-b", self.address, *words)
+        settings: dict[str, str] = {"metadata.broker.list": self.address} | self.access
+        return self.execute("kcat", "-q", *(f"-X{name}={value}" for name, value in settings.items()), *words)
 
     def create(self, *settings: str, partitions: int = 6, topics: list[str] | None = None) -> None:
         self.command("topic", "create", *(topics or [self.topic]), "--partitions", partitions, *(f"--config={each}" for each in settings))
@@ -170,6 +183,9 @@ class Trial(contextlib.ExitStack):
 
     def check_records(self, to: str = "") -> None:
         check(from_json(self.command("consume", self.topic, to=to)), self.orders.table)
+
+    def check_keys(self) -> None:
+        check(from_json(self.command("get", self.topic, "--prefix", "", "--format", "%s\\n")), self.orders.table)
 
     def await_index(self) -> None:
         """A lookup waits for the index of its partition, and a search for those of all."""
