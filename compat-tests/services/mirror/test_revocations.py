@@ -155,6 +155,38 @@ def test_a_mirror_that_waits_for_the_primary_during_a_finish_brings_nothing_back
     assert strom(standby, "topic", "list") == "t\n"
 
 
+@pytest.mark.parametrize("is_reset", [True, False], ids=["deletion", "creation"])
+def test_a_mirror_that_asks_about_a_reset_during_a_finish_writes_no_topic(standby, is_reset):
+    waits, finished = threading.Event(), threading.Event()
+
+    def hold(data):
+        if data[4:6] == (32).to_bytes(2) and b"message.timestamp.type" in data:
+            waits.set()
+            finished.wait(120)
+
+    def create_changelog(text):
+        strom(primary, "topic", "create", "app-n-changelog", "-c", "message.timestamp.type=CreateTime")
+        strom(primary, "produce", "app-n-changelog", text=text)
+
+    with distant_primary(0, *AUTHORIZER) as (primary, link):
+        write(primary.bootstrap, 1)
+        create_changelog("old\n")
+        if is_reset:
+            strom(primary, "group", "reset", "--create", "app", "-t", "t", "--to-earliest", "--execute")
+        copy(primary, standby)
+        strom(primary, "topic", "delete", "app-n-changelog")
+        create_changelog("new\n")
+        strom(primary, "topic", "create", "late")
+        link.before_passing = hold
+        with mirroring(link.bootstrap, standby.bootstrap, "--until-caught-up") as forgotten:
+            assert waits.wait(60)
+            strom(standby, "mirror", "finish", "--from", primary.bootstrap, "--force", "t", "app-n-changelog")
+            finished.set()
+            told = forgotten.communicate(timeout=60)[1]
+    assert strom(standby, "topic", "list").split() == ["app-n-changelog", "t"]
+    assert strom(standby, "consume", "app-n-changelog") == "old\n" and "no copy any more" in told
+
+
 def test_the_copy_of_a_deleted_topic_stays_closed_unless_it_is_named(source, target):
     for topic in "t", "dropped", "kept", "wanted":
         strom(source, "produce", topic, text="x\n")

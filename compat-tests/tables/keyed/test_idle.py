@@ -1,8 +1,9 @@
-"""An idle merged table makes no rounds, and whatever concerns it wakes it.
+"""An idle merged table makes no rounds, a stopped one makes few, and whatever concerns them wakes them.
 
 A sleep that nothing ends lasts at least a minute, and each wait here is shorter.
 """
 
+import json
 import re
 import time
 from collections.abc import Iterator
@@ -28,19 +29,19 @@ def wake_ups(nodes: list[Node]) -> int:
     return sum(int(re.findall(r"\bvoluntary_ctxt_switches:\s*(\d+)", each)[0]) for each in states if "strom-derive" in each)
 
 
-def fall_asleep(cluster: Cluster) -> None:
-    """Waits until no broker has made a round for longer than the waits of a busy table."""
+def fall_asleep(cluster: Cluster, max_wake_ups: int = 0) -> None:
+    """Waits until the brokers have all but ceased to make rounds, for longer than the waits of a busy table."""
     def is_asleep() -> bool:
         before = wake_ups(cluster.nodes)
         time.sleep(0.8)
-        return wake_ups(cluster.nodes) == before > 0
+        return before > 0 and wake_ups(cluster.nodes) - before <= max_wake_ups
 
     until(is_asleep, "the sleep", 20)
 
 
 def move(api: Api, topic: str, node: Node) -> None:
     strom(api.broker, "topic", "reassign", topic, "--to", str(node.node))
-    until(lambda: api.get(f"/topics/{topic}")["partitions"][0]["inSync"] == [node.node], "the move")
+    until(lambda: all(each["inSync"] == [node.node] for each in api.get(f"/topics/{topic}")["partitions"]), "the move")
 
 
 @pytest.fixture(scope="module")
@@ -92,3 +93,27 @@ def test_a_new_schema_raises_the_alert_of_an_idle_table(cluster: Cluster) -> Non
     fall_asleep(cluster)
     topic.encoder("value", optional("Row", visits="long", zip="long"))
     until(lambda: "the schemas of typed do not suit" in status(api), "the alert", 20)
+
+
+@pytest.mark.parametrize("place", [0, 1], ids=["beside", "apart"])
+def test_a_stopped_table_rests_and_still_merges_its_other_partitions(cluster: Cluster, place: int) -> None:
+    api, table = Api(cluster.nodes[0]), f"careful{place}"
+    create(api, table, 2, "strom.merge=partial", "max.message.bytes=1000", "min.insync.replicas=1", "strom.keys.partitioner=murmur2")
+    move(api, table, cluster.nodes[0])
+    move(api, f"{table}__in", cluster.nodes[place])
+
+    def change(key: str, **fields: str) -> None:
+        write(api, f"{table}__in", [{"key": key, "value": json.dumps(fields)}], partitioner="murmur2_random")
+
+    # The key "a" lies in partition 0, and "d" in partition 1.
+    change("d", first="x" * 600)
+    change("d", second="x" * 600)
+    until(lambda: f"the merging of {table}-1 has stopped" in status(api), "the alert", 20)
+    # A round every 20 ms would be 40 of them.
+    fall_asleep(cluster, max_wake_ups=12)
+    change("a", name="n")
+    until(lambda: len(stored(api, table)) == 1, "the row of the other partition", 20)
+    fall_asleep(cluster, max_wake_ups=12)
+    until(lambda: "1 partition resumed" in strom(api.broker, "topic", "resume", table, "--skip"), "the skip", 20)
+    until(lambda: api.get(f"/topics/{table}")["merging"]["lag"] == 0, "the merging", 20)
+    fall_asleep(cluster)

@@ -1,4 +1,5 @@
 """An input beyond its limit is refused in little memory, with a message that names the limit."""
+import json
 import re
 import subprocess
 import sys
@@ -80,6 +81,34 @@ def test_a_mistaken_file_within_its_limit_is_refused_at_its_first_line(api, huge
     assert "line 1 is not topic,partition,offset" in refusal(api, "group reset g --from-file {}", huge, huge.parent)
     huge.write_bytes(b"a,b\n" + b"," * (4 << 20))
     assert "line 2: a table can have 2000 columns" in refusal(api, "table load wide {}", huge, huge.parent)
+
+
+ROW = '{"id":12345,"name":"somebody","tags":["a","b"],"price":1.5},'
+TOO_MANY = "more than 500000 values, the limit for "
+
+
+@pytest.mark.parametrize(("command", "name", "front", "unit", "back", "mebibytes", "words"), [
+    ("apply {}", "rows.json", "[", ROW, "{}]", 15, TOO_MANY + "a cluster file"),
+    ("diff {}", "list.yaml", "", "- a\n", "", 15, TOO_MANY + "a cluster file"),
+    ("apply {}", "nested.json", '{"topics":[', "[0],", "0]}", 0.95, "a topic must have names with values"),
+    ("schema add s {} --type avro", "numbers.json", "[", "0,", "0]", 3.9, TOO_MANY + "a schema"),
+    ("topic reassign --from-file {}", "rows.json", "[", ROW, "{}]", 31, 'needs "partitions": a list'),
+    ("topic delete-records --from-file {}", "rows.json", '{"partitions":[', ROW, "{}]}", 31, 'entry 1 of "partitions" needs "topic"'),
+    ("topic reassign --from-file {}", "nested.json", '{"partitions":[[', ROW, "{}]]}", 31, "has more than 64 KiB"),
+    ("schema import {}", "rows.json", "[", ROW, "{}]", 120, "schema 1: it needs a subject"),
+    ("schema import {}", "rows.json", '{"rows":[', ROW, "{}]}", 120, "is not an export"),
+    ("schema import {}", "lines.json", "", ROW[:-1] + "\n", "", 120, "is not JSON, or is cut off, at line 2"),
+], ids=lambda value: str(value)[:20])
+def test_a_document_of_another_shape_is_refused_within_its_limit(api, tmp_path, command, name, front, unit, back, mebibytes, words):
+    (tmp_path / name).write_text(front + unit * int(mebibytes * 2**20 / len(unit)) + back)
+    assert words in refusal(api, command, tmp_path / name, tmp_path)
+    (tmp_path / name).unlink()
+
+
+def test_an_export_is_read_beyond_the_front_that_is_checked_first(api, tmp_path):
+    entries = [{"subject": f"s{number}", "version": 1, "id": number + 1, "schema": "x" * 10_000} for number in range(1400)]
+    (tmp_path / "export").write_text(json.dumps([*entries, {}]))
+    assert "schema 1401: it needs a subject" in refusal(api, "schema import {}", tmp_path / "export", tmp_path)
 
 
 def test_a_file_of_exactly_its_limit_is_read(api, tmp_path):
