@@ -31,7 +31,8 @@ package final class TableWriter {
     /// Whether an insert takes the other columns from the row that its key has.
     private var keepsColumns: Bool = false
     private let mergesFields: Bool
-    private let maxRecordBytes: Int
+    /// The size of the largest batch that the topic takes, and the setting that says so.
+    private let limit: (byteCount: Int, setting: String)
     /// The members of the change that is being written.
     private var row: Row = Row()
     /// The names of ``keyNames`` and ``columns``, the latter in reverse order; and those that an insert does not write to the value.
@@ -73,7 +74,10 @@ package final class TableWriter {
             : table.keyColumns.map { [$0, "__key_" + $1.name, $1.name] + $1.sourceNames }
         twinNames = Set(table.twinColumns.flatMap { [$0.name] + $0.sourceNames })
         mergesFields = if case .merged(.fields) = definition.role { true } else { false }
-        maxRecordBytes = table.configuration.maxMessageBytes
+        limit =
+            table.configuration.segmentBytes < table.configuration.maxMessageBytes
+            ? (table.configuration.segmentBytes, "segment.bytes")
+            : (table.configuration.maxMessageBytes, "max.message.bytes")
         keyRows = keyNames.map(Names.init)
         var distinct: Set<[UInt8]> = []
         listed = Row(
@@ -149,7 +153,9 @@ package final class TableWriter {
                         partition: keys?.placer.partition(of: list.bytes.bytes.extracting(key)),
                         key: isKeyed ? key : nil,
                         value: hasValue ? key.upperBound..<list.bytes.count : nil))
-                try checkSize(list.bytes.count - start)
+                if isNearLimit(list.bytes.count - start) {
+                    try checkSize(of: list[list.items[list.items.count - 1]])
+                }
                 return true
             }
             guard isWritten else { break }
@@ -211,7 +217,9 @@ package final class TableWriter {
                 if change.kind != .delete, let found = destinations[index], found.count > 1 {
                     records += tombstones(among: found, beside: records[0])
                 }
-                for record in records { try checkSize(record.byteCount) }
+                for record in records where isNearLimit(record.byteCount) {
+                    try checkSize(of: record)
+                }
                 guard !stored.isEmpty else { return records }
                 for record in records
                 where !changedKeys.insert(PlacedKey(partition: record.partition, bytes: record.key))
@@ -275,10 +283,19 @@ package final class TableWriter {
         }
     }
 
-    private func checkSize(_ count: Int) throws {
-        guard count > maxRecordBytes else { return }
+    /// Whether a batch's header and the lengths of the parts could bring a record of this size over the limit.
+    private func isNearLimit(_ byteCount: Int) -> Bool { 2 * byteCount + 128 > limit.byteCount }
+
+    /// Throws unless the topic takes a batch that has only this record.
+    private func checkSize(of record: ProducedRecord) throws {
+        var list: RecordList = RecordList()
+        var batch: RecordBatchBuilder = RecordBatchBuilder()
+        let item: RecordList.Item = list.append(record)
+        list.append(item, at: 0, to: &batch)
+        guard batch.byteCount > limit.byteCount else { return }
         throw TableWriteError(
-            .badData, "its record has \(count) bytes, and max.message.bytes is \(maxRecordBytes)")
+            .badData,
+            "its record has \(batch.byteCount) bytes, and \(limit.setting) is \(limit.byteCount)")
     }
 
     private func values() throws -> ValueEncoder {

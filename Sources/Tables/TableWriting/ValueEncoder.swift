@@ -1,5 +1,6 @@
 import Avro
 import Bytes
+import Configuration
 import Encoding
 import Fields
 import JSONSchemas
@@ -64,6 +65,12 @@ final class ValueEncoder {
             throw TableWriteError(
                 .conflict,
                 "the schema of topic \(table.name) has the rule \(rule), which encrypts data; Strom would write it unencrypted"
+            )
+        }
+        guard newest == nil || hasFrames || !table.configuration.validation.checksValues else {
+            throw TableWriteError(
+                .conflict,
+                "the values of topic \(table.name) have no schema ids, which confluent.value.schema.validation demands"
             )
         }
         current = try newest.map(version)
