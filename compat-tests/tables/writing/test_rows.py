@@ -117,12 +117,14 @@ def test_an_import_is_seen_whole_when_its_commit_returns(api):
 
 
 def test_a_minimal_answer_has_outcomes_only_if_a_row_is_not_written(api, monkeypatch):
-    Topic(api, "counted", {"text": "string"}, "max.message.bytes=200")
-    assert [each["offset"] for each in change(api, "counted", *[{"insert": {"text": ""}}] * 2)["records"]] == [0, 1]
+    columns = [{"name": "id", "type": "long"}, {"name": "n", "type": "string"}]
+    api.put("/topics/counted/table", {"columns": columns, "key": ["id"], "partitions": 1, "configs": {"strom.merge": "aggregate:sum(n)"}}, 201)
+    good = {"insert": {"id": 1}}
+    assert [each["offset"] for each in change(api, "counted", good, good)["records"]] == [0, 1]
     monkeypatch.setitem(api.headers, "Prefer", "return=minimal")
-    assert change(api, "counted", {"insert": {"text": ""}}) == {"written": 1}
-    # The record fits the limit, and its batch does not.
-    answer = change(api, "counted", {"insert": {"text": ""}}, {"insert": {"text": "x" * 180}}, status=207)
+    assert change(api, "counted", good) == {"written": 1}
+    # Only the partition's leader notices that a text cannot be added.
+    answer = change(api, "counted", good, {"insert": {"id": 2, "n": "x"}}, status=207)
     assert [(each["written"], each["offset"], bool(each["error"])) for each in answer["records"]] == [(True, 3, False), (False, None, True)]
 
 
