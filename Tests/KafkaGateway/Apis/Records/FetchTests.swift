@@ -135,7 +135,7 @@ import Testing
         let warnings = world.context.warnings
         #expect(!warnings.warn(about: "waiting fetches", now: world.context.now, "again"))
         // The fetch's own partition counts too.
-        memory.enter(-256, in: .fetches)
+        memory.enter(-320, in: .fetches)
         #expect(try fetch().answer == nil)
     }
 
