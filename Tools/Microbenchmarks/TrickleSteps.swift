@@ -15,8 +15,8 @@ extension Microbenchmarks {
         var follower: FetchRequest = FetchRequest(sessionEpoch: 0)
         follower.replicaState = .init(replicaId: 2, replicaEpoch: epoch)
         return try [
-            trickle("a consumer", FetchRequest(sessionEpoch: -1), on: [1], in: world, allows: 10),
-            trickle("a session", FetchRequest(sessionEpoch: 0), on: [1], in: world, allows: 9),
+            trickle("a consumer", FetchRequest(sessionEpoch: -1), on: [1], in: world, allows: 9),
+            trickle("a session", FetchRequest(sessionEpoch: 0), on: [1], in: world, allows: 14),
             trickle("a follower", follower, on: [1, 2], in: world, allows: 7),
         ]
     }

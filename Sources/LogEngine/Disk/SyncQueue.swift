@@ -323,6 +323,7 @@ package final class SyncQueue: Sendable {
         guard let journal = journals[queue] else { return }
         for index in round.jobs.indices {
             guard let growth = round.jobs[index].work?.growth(for: journal) else { continue }
+            round.growths.reserveCapacity(round.jobs.count)
             round.growths.append(growth)
         }
         guard !round.growths.isEmpty else { return }
@@ -387,6 +388,7 @@ extension SyncQueue.State {
     fileprivate mutating func takeShare(of queue: Int, into jobs: inout [SyncQueue.Job]) {
         let sharers = queues[queue].isTaken ? 1 : 1 + queues[queue].idleThreads
         let count = (queues[queue].waiting.count + sharers - 1) / sharers
+        jobs.reserveCapacity(count)
         for index in 0..<count {
             let log: any Syncable = queues[queue].waiting[index]
             log.syncTicket.status = .atWork
