@@ -26,9 +26,9 @@ extension Microbenchmarks {
                 "Produce, async, authorized", to: "async", acks: 1, in: world, allows: 5,
                 because: reason),
             wide,
-            fetch("Fetch, authorized", partitions: 1, in: world, allows: 15, because: reason),
+            fetch("Fetch, authorized", partitions: 1, in: world, allows: 9, because: reason),
             fetch(
-                "Fetch of 10 partitions, authorized", partitions: 10, in: world, allows: 36,
+                "Fetch of 10 partitions, authorized", partitions: 10, in: world, allows: 24,
                 because: "the rights take none; the logs of this broker are others"),
         ]
     }

@@ -7,16 +7,16 @@ extension Microbenchmarks {
         let reason = "a Produce, a Heartbeat, and the buffers of a turn of the loop"
         let waking = reason + ", the event that wakes those who wait, and the list of them"
         return [
-            try produce("nobody", in: directory, allows: 17, because: reason) { _ in },
-            try produce("1,000 topics", in: directory, allows: 17, because: reason) {
+            try produce("nobody", in: directory, allows: 9, because: reason) { _ in },
+            try produce("1,000 topics", in: directory, allows: 9, because: reason) {
                 try $0.create(topics: 1000, partitions: 10)
             },
             try produce(
-                "50 fetches that wait for 100 partitions", in: directory, allows: 20,
+                "50 fetches that wait for 100 partitions", in: directory, allows: 9,
                 because: waking
             ) { try $0.wait(50, for: 100) },
             try produce(
-                "500 fetches that wait for the same partition", in: directory, allows: 20,
+                "500 fetches that wait for the same partition", in: directory, allows: 9,
                 because: waking
             ) { try $0.wait(500, for: 1) },
         ]

@@ -18,7 +18,7 @@ extension Microbenchmarks {
         return try [
             produce(
                 "Produce to 100 partitions, journal", to: "alone", partitions: partitionCount,
-                acks: -1, in: world, allows: 25,
+                acks: -1, in: world, allows: 21,
                 because: "the request, the answer, a round of the journal, and indexes that grow"),
             followerFetch(in: world, brokerEpoch: epoch), followerAppend(in: world),
         ]
@@ -37,7 +37,7 @@ extension Microbenchmarks {
                 Frames.batch(records: 1), to: "led", partitions: partitionCount, acks: 1, version: 9
             ))
         return Step(
-            "a follower's Fetch of 100 partitions", allows: 52,
+            "a follower's Fetch of 100 partitions", allows: 26,
             because: "the arrays of the request and of the reply, which grow"
         ) { meter in
             request.topics[0].partitions = (0..<partitionCount).map { index in

@@ -42,8 +42,8 @@ extension Microbenchmarks {
     private static func fetches(in world: World) -> [Step] {
         let reason = "the request's arrays, a search in each partition, and the parts of the reply"
         return [
-            fetch("Fetch", partitions: 1, in: world, allows: 15, because: reason),
-            fetch("Fetch of 10 partitions", partitions: 10, in: world, allows: 33, because: reason),
+            fetch("Fetch", partitions: 1, in: world, allows: 9, because: reason),
+            fetch("Fetch of 10 partitions", partitions: 10, in: world, allows: 24, because: reason),
         ]
     }
 
