@@ -51,10 +51,10 @@ def huge(tmp_path):
     return tmp_path / "huge"
 
 
-def refusal(api, command, path, folder):
+def refusal(api, command, path, folder, text=None):
     words = command.format(path).split()
     words += [] if words[0] == "serve" else ["-b", api.broker.bootstrap]
-    done = subprocess.run([sys.executable, "-IS", "-c", STARTER, binary(), *words], capture_output=True, text=True, cwd=folder, timeout=60)
+    done = subprocess.run([sys.executable, "-IS", "-c", STARTER, binary(), *words], input=text, capture_output=True, text=True, cwd=folder, timeout=60)
     code, kibibytes = map(int, done.stdout.split())
     assert code == 1 and kibibytes < 100 << 10, (command, done)
     return done.stderr
@@ -64,7 +64,15 @@ def refusal(api, command, path, folder):
 def test_a_file_or_a_stream_beyond_its_limit_is_refused(api, command, huge):
     mebibytes, kind = WHOLE[command]
     assert f"more than {mebibytes} MiB, the limit for {kind}" in refusal(api, command, huge, huge.parent)
-    assert f"more than {min(mebibytes, 64)} MiB, the limit for {kind}" in refusal(api, command, "/dev/zero", huge.parent)
+    # An import refuses a stream of another kind at its front.
+    words = "has zero bytes" if command == "schema import {}" else f"more than {mebibytes} MiB, the limit for {kind}"
+    assert words in refusal(api, command, "/dev/zero", huge.parent)
+
+
+@pytest.mark.release
+def test_an_export_in_a_pipe_beyond_its_limit_is_refused(api, tmp_path):
+    entry = json.dumps({"subject": "s", "version": 1, "id": 1, "schema": "x" * 10_000}) + ","
+    assert "more than 64 MiB, the limit for an export of schemas" in refusal(api, "schema import {}", "/dev/stdin", tmp_path, "[" + entry * 7000)
 
 
 @pytest.mark.parametrize("command", LINES)

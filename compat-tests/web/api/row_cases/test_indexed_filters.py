@@ -7,6 +7,7 @@ import re
 import pytest
 import strom
 from lib.api import Api
+from lib.cluster import until
 from lib.commands import strom as command
 from lib.mirror.steps import copy, finish
 from lib.records import create, register, request, served, write
@@ -279,7 +280,10 @@ def test_a_field_is_scanned_if_a_record_has_no_key(api, request, before, after, 
     _, frame = register(api, f"{name}-value", record("Row", n="long"))
     write(api, name, [{"key": key, "value": frame + b"\x0a"}])
     configure(api, name, after)
-    assert same_as_scan(api, name, "n = 5", key is not None, columns="n") == [(5,)]
+    # Right after a change of settings the rows must be right, but the index need not serve them yet.
+    assert same_as_scan(api, name, "n = 5", None if key else False, columns="n") == [(5,)]
+    if key:
+        until(lambda: pages(api, name, "n = 5", columns="n") == ([(5,)], 0), "an answer by the index", 20)
 
 
 def test_a_masked_column_cannot_be_searched_and_is_not_shown(api):
