@@ -43,7 +43,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: strom
-          image: strom:0.6.0
+          image: strom:0.7.0
           # Once there are more brokers, this keeps the first from founding another cluster if its volume is lost:
           # args: [--join, "strom-more-2.strom:9092,strom-more-3.strom:9092"]
           env:

@@ -73,7 +73,7 @@ spec:
                   matchLabels: {app: strom}
       containers:
         - name: strom
-          image: strom:0.6.0
+          image: strom:0.7.0
           env:
             - name: POD_NAME
               valueFrom: {fieldRef: {fieldPath: metadata.name}}

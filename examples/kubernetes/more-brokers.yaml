@@ -54,7 +54,7 @@ spec:
                   matchLabels: {cluster: strom}
       containers:
         - name: strom
-          image: strom:0.6.0
+          image: strom:0.7.0
           args: [--join, "strom-0.strom.$(POD_NAMESPACE).svc:9092"]
           env:
             - name: POD_NAME

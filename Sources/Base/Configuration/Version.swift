@@ -1,6 +1,6 @@
 /// The version of this binary.
 package enum Version {
-    package static let number = "0.6.0"
+    package static let number = "0.7.0"
     /// The software name that this program's clients send to brokers (KIP-511).
     package static let software = "strom"
 
