@@ -11,8 +11,10 @@ package struct Instant: Hashable, Comparable, Sendable {
         self.nanoseconds = nanoseconds
     }
 
-    /// Later than any other.
-    package static let distantFuture = Instant(nanoseconds: .max)
+    /// The deadline that never comes.
+    package static let distantFuture: Instant = Instant(nanoseconds: .max)
+    /// The deadline that has always passed, and the time of what has never happened.
+    package static let distantPast: Instant = Instant(nanoseconds: .min)
 
     /// Reads the clock.
     ///
@@ -30,16 +32,17 @@ package struct Instant: Hashable, Comparable, Sendable {
         left.nanoseconds < right.nanoseconds
     }
 
-    /// Returns a later instant; the result saturates at ``distantFuture``.
+    /// Returns a later instant, or an earlier one; one that is out of range becomes distant, and a distant one stays so.
     package func advanced(byMilliseconds milliseconds: Int64) -> Instant {
-        let (product, tooLarge) = milliseconds.multipliedReportingOverflow(by: 1_000_000)
-        let (sum, overflow) = nanoseconds.addingReportingOverflow(product)
-        return tooLarge || overflow ? .distantFuture : Instant(nanoseconds: sum)
+        let (product, overflows) = milliseconds.multipliedReportingOverflow(by: 1_000_000)
+        let step: Int64 = overflows ? .endless(like: milliseconds) : product
+        return Instant(nanoseconds: nanoseconds.advancedTime(by: step))
     }
 
-    /// Milliseconds from `earlier` to here, rounded down.
+    /// Milliseconds from `earlier` to here, rounded towards zero; the largest or smallest number if one of them is distant.
     package func milliseconds(since earlier: Instant) -> Int64 {
-        (nanoseconds - earlier.nanoseconds) / 1_000_000
+        let span: Int64 = nanoseconds.time(since: earlier.nanoseconds)
+        return span.isEndless ? span : span / 1_000_000
     }
 }
 
@@ -54,6 +57,11 @@ package struct Timestamp: RawRepresentable, Hashable, Comparable, Sendable {
         self.rawValue = rawValue
     }
 
+    /// The deadline that never comes.
+    package static let distantFuture: Timestamp = Timestamp(rawValue: .max)
+    /// The deadline that has always passed, and the time of what has never happened.
+    package static let distantPast: Timestamp = Timestamp(rawValue: .min)
+
     /// Reads the clock.
     ///
     /// Only the executable and the event loops should; other code gets the time as an argument.
@@ -63,6 +71,43 @@ package struct Timestamp: RawRepresentable, Hashable, Comparable, Sendable {
 
     package static func < (left: Timestamp, right: Timestamp) -> Bool {
         left.rawValue < right.rawValue
+    }
+
+    /// Returns a later time, or an earlier one; one that is out of range becomes distant, and a distant one stays so.
+    package func advanced(byMilliseconds milliseconds: Int64) -> Timestamp {
+        Timestamp(rawValue: rawValue.advancedTime(by: milliseconds))
+    }
+
+    /// Returns the time that lies so long before this one, with the limits of ``advanced(byMilliseconds:)``.
+    package func earlier(byMilliseconds milliseconds: Int64) -> Timestamp {
+        advanced(byMilliseconds: Int64(0).time(since: milliseconds))
+    }
+
+    /// Milliseconds from `earlier` to here; the largest or smallest number if one of them is distant.
+    package func milliseconds(since earlier: Timestamp) -> Int64 {
+        rawValue.time(since: earlier.rawValue)
+    }
+}
+
+/// The arithmetic of both clocks, which cannot overflow.
+///
+/// Settings and records bring any number, and Kafka writes "for ever" as the largest one. So the two ends of the range count as
+/// infinite: a result beyond them becomes one of them, and nothing that is added brings them back.
+extension Int64 {
+    fileprivate var isEndless: Bool { self == .max || self == .min }
+
+    fileprivate static func endless(like sign: Int64) -> Int64 { sign < 0 ? .min : .max }
+
+    fileprivate func advancedTime(by step: Int64) -> Int64 {
+        if isEndless { return self }
+        let (sum, overflows) = addingReportingOverflow(step)
+        return overflows || step.isEndless ? .endless(like: step) : sum
+    }
+
+    fileprivate func time(since earlier: Int64) -> Int64 {
+        let (span, overflows) = subtractingReportingOverflow(earlier)
+        guard overflows || isEndless || earlier.isEndless else { return span }
+        return self == earlier ? 0 : self < earlier ? .min : .max
     }
 }
 

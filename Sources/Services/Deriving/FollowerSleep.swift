@@ -55,10 +55,12 @@ final class FollowerSleep {
             lengthMs = Self.stuckMs
         }
         guard turns.allSatisfy({ $0.expired == nil }) else { return nil }
-        for turn in caughtUp {
-            lengthMs =
-                turn.log.expiry?.restMs(
-                    atMost: lengthMs, in: turn.log, of: derivation.topic, by: context) ?? lengthMs
+        let now: Instant = runner.now
+        for log in caughtUp.map(\.log) {
+            let due: Instant =
+                log.expiry?.nextStep(in: log, of: derivation.topic, by: context, now: now)
+                ?? .distantFuture
+            lengthMs = min(lengthMs, due.milliseconds(since: now))
         }
         return lengthMs > SourceReader.waitMs.usual ? lengthMs : nil
     }

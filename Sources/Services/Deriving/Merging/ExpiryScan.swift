@@ -33,16 +33,16 @@ final class ExpiryScan {
 
     private var next: Offset = .zero
     /// When the row at ``next`` was changed, if the scan has stopped there.
-    private var changedMs: Int64 = .min
+    private var changed: Timestamp = .distantPast
     /// The first of the rows that were passed because their times lie in the future, and the earliest of those times.
-    private var postponed: (offset: Offset, changedMs: Int64)?
+    private var postponed: (offset: Offset, changed: Timestamp)?
     /// Where the scan goes on once the rows that it has reported are deleted.
     private var reportedEnd: Offset = .zero
     /// The end of their tombstones in the input, which only that leader epoch vouches for.
     private var tombstones: (end: Offset, epoch: LeaderEpoch)?
-    private var pausedUntil: Instant?
+    private var pausedUntil: Instant = .distantPast
     /// When this leader last merged rows without their times; it learns of an expiry a moment after the controller.
-    private let untimedMs: Int64
+    private let untimed: Timestamp
     /// Why the scan cannot go on until an operator acts.
     private var problem: String?
 
@@ -57,7 +57,7 @@ final class ExpiryScan {
     /// A time that is further ahead comes from a wrong clock, and must not hold up the rows behind it.
     private static let maxSkewMs: Int64 = 60_000
 
-    init(after log: DerivedLog) { untimedMs = log.appendedAt?.rawValue ?? .min }
+    init(after log: DerivedLog) { untimed = log.appendedAt ?? .distantPast }
 
     /// Takes a step if one is due, and returns the rows to delete; nil if it has read nothing.
     func step(
@@ -70,26 +70,25 @@ final class ExpiryScan {
             if isKept { next = reportedEnd }
             self.tombstones = nil
         }
-        guard let (startMs, limitMs) = times(of: table, in: context.round.withLock { $0 }),
-            startMs <= limitMs,
-            pausedUntil ?? runner.now <= runner.now
+        guard let (start, limit) = times(of: table, in: context.round.withLock { $0 }),
+            start <= limit, pausedUntil <= runner.now
         else { return nil }
-        if let postponed, postponed.changedMs <= limitMs {
-            (next, changedMs, self.postponed) = (postponed.offset, .min, nil)
+        if let postponed, postponed.changed <= limit {
+            (next, changed, self.postponed) = (postponed.offset, .distantPast, nil)
         }
-        let nowMs: Int64 = context.wallTimeMs(on: runner.broker)
+        let now: Timestamp = Timestamp(rawValue: context.wallTimeMs(on: runner.broker))
         // A clock that is set back can put that row into the future.
-        guard changedMs <= limitMs || changedMs > nowMs + Self.maxSkewMs, next < log.committedEnd
+        guard changed <= limit || Self.isSkewed(changed, at: now), next < log.committedEnd
         else { return nil }
-        let maxBytes: Int = pausedUntil == nil ? Self.pageBytes.further : Self.pageBytes.first
-        changedMs = .min
+        let maxBytes: Int =
+            pausedUntil == .distantPast ? Self.pageBytes.further : Self.pageBytes.first
+        changed = .distantPast
         pausedUntil = runner.now.advanced(byMilliseconds: Self.pauseMs)
         do {
-            var page: Page = try read(
-                log, maxBytes: maxBytes, dueUpTo: limitMs, nowMs: nowMs)
+            var page: Page = try read(log, maxBytes: maxBytes, dueUpTo: limit, now: now)
             try await keepCurrentRows(of: &page, in: log, partition.index, of: table, runner)
             problem = nil
-            if page.next > next, !page.isLast { pausedUntil = nil }
+            if page.next > next, !page.isLast { pausedUntil = .distantPast }
             if page.rows.isEmpty { next = page.next } else { reportedEnd = page.next }
             return page.rows
         } catch let error as ReadError {
@@ -100,30 +99,32 @@ final class ExpiryScan {
 
     /// Returns the time from which rows count at the earliest, and the time of the last change that is due; nil if none can be.
     private func times(of table: TopicImage, in round: SchedulerRound?) -> (
-        startMs: Int64, limitMs: Int64
+        start: Timestamp, limit: Timestamp
     )? {
         guard let expiryMs = table.definition.mergeOptions.expiryMs,
             let startMs = table.definition.state.expiryStartMs, let round, round.trustsStamps
         else { return nil }
+        let trusted: Timestamp = round.trustedTime.earlier(byMilliseconds: Self.graceMs)
         return (
-            max(startMs, untimedMs), max(round.trustedTime.rawValue - Self.graceMs, 0) - expiryMs
+            max(Timestamp(rawValue: startMs), untimed), trusted.earlier(byMilliseconds: expiryMs)
         )
     }
 
-    /// Returns how long no step is due, unless the log or the settings change or a clock jumps.
-    func restMs(
-        atMost maxMs: Int64, in log: DerivedLog, of table: TopicImage, by context: DerivingContext
-    ) -> Int64 {
-        guard tombstones == nil, let round = context.round.withLock({ $0 }) else { return 0 }
-        guard let (startMs, limitMs) = times(of: table, in: round) else { return maxMs }
-        var firstMs: Int64 = postponed?.changedMs ?? .max
+    private static func isSkewed(_ time: Timestamp, at now: Timestamp) -> Bool {
+        time.milliseconds(since: now) > maxSkewMs
+    }
+
+    /// Returns when the next step is due, unless the log or the settings change or a clock jumps.
+    func nextStep(
+        in log: DerivedLog, of table: TopicImage, by context: DerivingContext, now: Instant
+    ) -> Instant {
+        guard tombstones == nil, let round = context.round.withLock({ $0 }) else { return now }
+        guard let (start, limit) = times(of: table, in: round) else { return .distantFuture }
+        var first: Timestamp = postponed?.changed ?? .distantFuture
         if next < log.committedEnd {
-            firstMs =
-                changedMs > round.wallTime.rawValue + Self.maxSkewMs
-                ? .min : min(firstMs, changedMs)
+            first = Self.isSkewed(changed, at: round.wallTime) ? .distantPast : min(first, changed)
         }
-        let dueMs: Int64 = max(firstMs, startMs, 0)
-        return dueMs - max(limitMs, dueMs - maxMs)
+        return now.advanced(byMilliseconds: max(first, start).milliseconds(since: limit))
     }
 
     /// Notes where the tombstones of the last step end in the input; zero if its leader may not have written them.
@@ -146,9 +147,8 @@ final class ExpiryScan {
     }
 
     /// Reads from ``next`` on; a row without a time is older than the table's expiry, and so is due.
-    private func read(_ log: DerivedLog, maxBytes: Int, dueUpTo limitMs: Int64, nowMs: Int64)
-        throws(ReadError)
-        -> Page
+    private func read(_ log: DerivedLog, maxBytes: Int, dueUpTo limit: Timestamp, now: Timestamp)
+        throws(ReadError) -> Page
     {
         next = max(next, log.replica.leaderEnds?.start ?? next)
         let records: CommittedPage = try CommittedPage(
@@ -158,15 +158,16 @@ final class ExpiryScan {
         var room: Int = min(2 * maxBytes, log.replica.configuration.maxMessageBytes)
         page.next = try records.forEachRecord(from: next) { record, _, offset in
             guard record.value != nil, let key = record.key else { return true }
-            let timeMs: Int64 = ChangeTime.milliseconds(of: record) ?? .min
-            if timeMs > nowMs + Self.maxSkewMs {
-                postponed = (postponed?.offset ?? offset, min(postponed?.changedMs ?? .max, timeMs))
+            let time: Timestamp =
+                ChangeTime.milliseconds(of: record).map { Timestamp(rawValue: $0) } ?? .distantPast
+            if Self.isSkewed(time, at: now) {
+                postponed = (postponed?.offset ?? offset, min(postponed?.changed ?? time, time))
                 return true
             }
-            guard timeMs <= limitMs else {
+            guard time <= limit else {
                 page.isLast = true
                 // Rows before it may have to be reported again, so the scan must not sleep past them.
-                if page.rows.isEmpty { changedMs = timeMs }
+                if page.rows.isEmpty { changed = time }
                 return false
             }
             room -= key.byteCount + Self.tombstoneBytes
