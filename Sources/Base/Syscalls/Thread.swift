@@ -47,7 +47,9 @@ package struct Thread: Sendable {
 
     /// Suspends the calling thread.
     package static func sleep(milliseconds: Int) {
-        usleep(UInt32(milliseconds * 1000))
+        var time: timespec = timespec(
+            tv_sec: milliseconds / 1000, tv_nsec: milliseconds % 1000 * 1_000_000)
+        unsafe nanosleep(&time, nil)
     }
 
     private init(handle: pthread_t) {
