@@ -65,6 +65,8 @@ package struct BrokerEnvironment: Sendable {
     ///
     /// Without it, a broker without threads does their work at once.
     package var serviceWork: Execution.Scheduler?
+    /// In a simulation: lets other threads run between the steps of publishing an image.
+    package var interleave: @Sendable () -> Void = {}
     /// Counts the bytes that producers write.
     let produced = ChangeCount()
 

@@ -15,6 +15,7 @@ struct BrokerResources {
     let services: [any Service]
     let memory: MemoryLedger
     let execution: Execution
+    let interleave: @Sendable () -> Void
     let fetchers: ReplicaFetchers
     let coordinators: Coordinators
     let brokerLog: BrokerLog
@@ -34,6 +35,7 @@ struct BrokerResources {
         brokerLog = BrokerLog(to: environment.log)
         memory = MemoryLedger(configuration, of: environment.memory)
         execution = Execution(threads: threads, scheduler: environment.serviceWork)
+        interleave = environment.interleave
         var environment = environment
         environment.journalLimits.ledger = memory
         if environment.path.isEmpty { environment.path = configuration.dataDirectories.first ?? "" }

@@ -125,6 +125,7 @@ extension Replica.State {
         unknown: UnknownProducers = .admit, knownPartitionCount: Int? = nil
     ) throws(ReplicaError) -> AppendedBatch {
         try checkLeading()
+        if let fence = transaction?.fence { try check(fence.leaderEpoch) }
         try checkWritable(by: origin)
         if configuration.definition.isMirror { return try leadMirror(origin) }
         if case .closed = writeAdmission, let answer = try leadClosed(header) { return answer }

@@ -124,7 +124,7 @@ extension Replica.State {
         // The writers of the last leader come here next.
         if leaderAcks.isStored { leaderAcks.wasWritten = true }
         log?.assignEpoch(epoch)
-        log?.forgetVerifications()
+        log?.forgetLeaderState()
         log?.limitMarksToEnd()
         role = .leading(epoch: epoch, start: log?.endOffset ?? .zero)
         beginRecovery()

@@ -49,7 +49,7 @@ extension Replica {
     /// - Throws: ``ReplicaError``; nothing was appended.
     package func appendMarker(
         _ marker: TransactionMarker, producerID: ProducerID, producerEpoch: ProducerEpoch,
-        transactionVersion: Int8, now: Timestamp
+        transactionVersion: Int8, fence: MarkerFence? = nil, now: Timestamp
     ) throws(ReplicaError) -> AppendedBatch {
         let batch = RecordBatchBuilder.endOfTransaction(
             commits: marker.isCommit, producerID: producerID, producerEpoch: producerEpoch,
@@ -60,7 +60,8 @@ extension Replica {
         return try append(
             &bytes, batchAt: 0..<bytes.byteCount, header: header, requiredAcks: -1, now: now,
             origin: .coordinator,
-            transaction: TransactionalAppend(usesNewProtocol: transactionVersion >= 2))
+            transaction: TransactionalAppend(usesNewProtocol: transactionVersion >= 2, fence: fence)
+        )
     }
 
     /// The producers that the log knows, in order of their ids.

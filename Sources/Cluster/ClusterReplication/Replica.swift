@@ -351,7 +351,7 @@ extension Replica.State {
         switch service {
         case .online: return
         case .failed(let error), .interrupted(let error): throw .log(error)
-        case .deleted: throw .deleted
+        case .deleted: throw .notLeader(leader: -1, epoch: leaderEpoch)
         }
     }
 

@@ -4,10 +4,10 @@ package import LogEngine
 
 /// Why a replica refused a request.
 package enum ReplicaError: Error, Equatable, Sendable {
-    /// Another broker leads, or none (`leader` -1).
+    /// Another broker leads, or none (`leader` -1), or this broker has given up the replica.
+    ///
+    /// A replica is also given up when it moves, so only the metadata image can say that a partition is gone.
     case notLeader(leader: Int32, epoch: LeaderEpoch)
-    /// The partition's topic was deleted.
-    case deleted
     /// The sender knows an older epoch than ours (F-9).
     case fencedLeaderEpoch(epoch: LeaderEpoch)
     /// The sender knows a newer epoch than ours (F-9).

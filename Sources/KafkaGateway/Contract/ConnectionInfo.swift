@@ -11,6 +11,11 @@ package import Syscalls
 package final class ConnectionInfo {
     /// The listener's name, such as `PLAINTEXT`.
     package let listener: String
+    /// Whether the client has closed its end.
+    ///
+    /// What it has sent is still served, but writes and ends no transaction. The client may be in its next one by now, and
+    /// nothing in the request would say so if that has the same epoch.
+    package var hasEnded: Bool = false
     /// The address by which the client reached this broker.
     package let localAddress: SocketAddress
     package let peerAddress: SocketAddress

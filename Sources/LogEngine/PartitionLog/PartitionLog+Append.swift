@@ -39,6 +39,9 @@ extension PartitionLog {
         patch(&frame, batchAt: range.lowerBound, &placed)
         try write(frame.bytes.extracting(range), policy)
         note(placed, marker, byteCount: range.count, now: now)
+        if let marker, let fence = transaction?.fence {
+            writtenMarkers.note(marker, of: header.producerID, fence, now: now)
+        }
         return Appended(baseOffset: placed.baseOffset, end: endOffset, logAppendTime: stamp(now))
     }
 
@@ -73,8 +76,10 @@ extension PartitionLog {
         guard header.hasProducerID else { return nil }
         do throws(ProducerStateError) {
             if let marker {
-                let isRepeated = try producers.admit(
-                    marker, header, ownEpoch: transaction?.usesNewProtocol ?? false)
+                let ownEpoch: Bool = transaction?.usesNewProtocol ?? false
+                let isRepeated: Bool =
+                    try producers.admit(marker, header, ownEpoch: ownEpoch)
+                    || writtenMarkers.has(marker, of: header.producerID, transaction?.fence)
                 return isRepeated
                     ? Appended(baseOffset: endOffset, end: endOffset, isDuplicate: true) : nil
             }

@@ -31,6 +31,7 @@ extension PartitionLog {
         epochsAreStored = false
         producers = other.producers
         verifications = other.verifications
+        writtenMarkers = other.writtenMarkers
         succeed(other)
     }
 

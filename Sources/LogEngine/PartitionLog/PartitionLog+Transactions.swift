@@ -40,9 +40,10 @@ extension PartitionLog {
         producers.forgetIdle()
     }
 
-    /// Voids all guards: another leader may have appended.
-    package func forgetVerifications() {
+    /// Voids all guards, and forgets the markers that were written: another leader may have changed the log.
+    package func forgetLeaderState() {
         verifications.removeAll()
+        writtenMarkers = WrittenMarkers()
     }
 }
 
@@ -73,18 +74,17 @@ extension PartitionLog {
         return try producers.admit(header, unknown: unknown)
     }
 
-    /// Checks the sequence of the batch that opens a transaction.
+    /// Checks the first sequence of a producer that the log does not know.
     ///
     /// Among the batches that wait for the same verification, the lowest sequence must be appended first. With the new
-    /// transaction protocol, an unknown producer must begin with 0 (I-4).
+    /// transaction protocol, it must be 0 (I-4).
     private func checkFirstSequence(
         of header: RecordBatchHeader, isNewProtocol: Bool
     ) throws(ProducerStateError) {
-        guard !producers.hasOpenTransaction(of: header) else { return }
+        guard producers.producers[header.producerID] == nil else { return }
         let lowest = verifications.lowestSequence(
             of: header.producerID, epoch: header.producerEpoch)
-        let isUnknown = producers.producers[header.producerID] == nil
-        let expected = isNewProtocol && isUnknown ? 0 : lowest
+        let expected = isNewProtocol ? 0 : lowest
         guard let expected, header.baseSequence > expected else { return }
         throw .outOfOrderSequence(
             header.producerID, expected: expected, found: header.baseSequence)

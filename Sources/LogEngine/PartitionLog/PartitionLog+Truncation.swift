@@ -74,7 +74,7 @@ extension PartitionLog {
         try finishSwap()
         endReservation()
         generation += 1
-        forgetVerifications()
+        forgetLeaderState()
         isInService = false
         do throws(Errno) {
             try syncAll()

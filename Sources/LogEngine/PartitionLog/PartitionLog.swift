@@ -77,6 +77,7 @@ package final class PartitionLog {
     package internal(set) var producers: ProducerStates
     /// The producers whose transactions the coordinator is being asked about.
     var verifications = Verifications()
+    var writtenMarkers: WrittenMarkers = WrittenMarkers()
     /// Bytes appended since the log was opened.
     var appendedByteCount = 0
     /// What ``appendedByteCount`` was when the last snapshot of the producers was written.
@@ -231,6 +232,7 @@ package final class PartitionLog {
     package func expireProducers(after milliseconds: Int64, now: Timestamp) {
         producers.expire(after: milliseconds, now: now)
         verifications.expire(after: milliseconds, now: now)
+        writtenMarkers.expire(after: milliseconds, now: now)
     }
 
     // MARK: Epochs

@@ -24,6 +24,12 @@ enum Sequence {
     static func retreat(_ sequence: Int32, by count: Int32) -> Int32 {
         Int32((Int64(sequence) - Int64(count)) & 0x7FFF_FFFF)
     }
+
+    /// How many records after `first` a sequence is; 0 if it is not after it.
+    static func distance(from first: Int32, to sequence: Int32) -> Int32 {
+        let distance: Int32 = retreat(sequence, by: first)
+        return distance <= Int32.max / 2 ? distance : 0
+    }
 }
 
 /// The last five batches of a producer, oldest first.

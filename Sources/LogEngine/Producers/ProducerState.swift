@@ -17,6 +17,11 @@ package struct ProducerState: Equatable, Sendable {
         batches.last.map { Sequence.advance($0.lastSequence, by: 1) } ?? 0
     }
 
+    /// Whether one of the recent batches lies before the open transaction, or no transaction is open.
+    var hasEndedBatch: Bool {
+        batches.count > 0 && transactionStart.map { batches[0].firstOffset < $0 } != false
+    }
+
     /// Switches to `epoch`, and forgets the recent batches if that is a change.
     mutating func enter(_ epoch: ProducerEpoch) {
         guard epoch != self.epoch else { return }

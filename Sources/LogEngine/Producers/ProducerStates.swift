@@ -65,12 +65,15 @@ package struct ProducerStates: Equatable, Sendable {
         return .new
     }
 
-    /// The batch that this one repeats.
+    /// The batch that this one repeats; a transactional batch repeats only one of the open transaction.
     package func repeated(_ header: RecordBatchHeader) -> ProducerBatch? {
         guard let state = producers[header.producerID], header.producerEpoch == state.epoch else {
             return nil
         }
-        return state.batches.first(from: header.baseSequence, through: header.lastSequence)
+        let batch: ProducerBatch? = state.batches.first(
+            from: header.baseSequence, through: header.lastSequence)
+        guard header.isTransactional, let batch else { return batch }
+        return state.transactionStart.flatMap { $0 <= batch.firstOffset ? batch : nil }
     }
 
     /// Refuses a producer that was fenced by one with the same id and a higher epoch.
@@ -86,6 +89,11 @@ package struct ProducerStates: Equatable, Sendable {
     ) throws(ProducerStateError) {
         let expected = header.producerEpoch == state.epoch ? state.nextSequence : 0
         guard header.baseSequence == expected else {
+            if header.isTransactional, header.producerEpoch == state.epoch, state.hasEndedBatch,
+                Sequence.distance(from: header.baseSequence, to: expected) > 0
+            {
+                throw .reusedSequence(header.producerID)
+            }
             throw .outOfOrderSequence(
                 header.producerID, expected: expected, found: header.baseSequence)
         }

@@ -6,7 +6,8 @@ package import Syscalls
 ///
 /// A producer sends up to five batches before it gets the first response. Once one is refused, the later ones must be
 /// refused too, because librdkafka takes the success of a batch for the success of all before it (I-10). A log ensures
-/// this for the producers that it knows. An unknown producer may begin with any sequence (I-4), so this type decides.
+/// this for the producers that it knows, with two exceptions, in which this type decides. An unknown producer may begin with
+/// any sequence (I-4). And a transaction that reuses the sequences of an aborted one may have a later batch that fits the log.
 ///
 /// It relies on one fact: a client that retries begins with its oldest batch. So a batch that may have overtaken
 /// another is refused once, and admitted when it comes again.
@@ -52,13 +53,11 @@ package struct RefusedBatches: Sendable {
         let topic: Uuid?
         /// Whether the first was refused only so that it comes again.
         let wasDoubted: Bool
-        /// The sequence behind the batch that was refused last, and the code that it got.
-        var last: (nextSequence: Int32, code: ErrorCode)
+        /// The sequence behind the batch that was refused last, and the code that it got; nil once a transaction has begun.
+        var last: (nextSequence: Int32, code: ErrorCode)?
 
-        /// How many records after the first one a sequence is; 0 if it is not after it.
         func distance(to sequence: Int32) -> Int32 {
-            let distance = Sequence.retreat(sequence, by: firstSequence)
-            return distance <= Int32.max / 2 ? distance : 0
+            Sequence.distance(from: firstSequence, to: sequence)
         }
     }
 
@@ -113,13 +112,25 @@ package struct RefusedBatches: Sendable {
     /// The code for a batch that follows one which was refused with `code`.
     private static func code(behind code: ErrorCode) -> ErrorCode {
         switch code {
-        case .kafkaStorageError: code
+        // librdkafka's commit blocks until its timeout if one batch has failed for good, and another is to be sent again.
+        case .kafkaStorageError, .unknownProducerId: code
         // Upon NOT_ENOUGH_REPLICAS every client sends the batch again, to the same broker.
         case .notEnoughReplicas, .notLeaderOrFollower, .leaderNotAvailable,
             .unknownTopicOrPartition, .unknownTopicId, .requestTimedOut, .concurrentTransactions:
             .notEnoughReplicas
         default: .outOfOrderSequenceNumber
         }
+    }
+
+    /// Whether a batch that would begin a transaction follows one that is to be sent again; the caller notes a refusal.
+    package mutating func overtakes(_ header: RecordBatchHeader, in stream: Stream) -> Bool {
+        guard let last = runs[stream]?.last else { return false }
+        guard last.nextSequence == header.baseSequence else {
+            runs[stream]?.last = nil
+            return false
+        }
+        let code: ErrorCode = Self.code(behind: last.code)
+        return code == .notEnoughReplicas || code == .kafkaStorageError
     }
 
     /// Decides about a batch of a producer that the log does not know; the caller notes a refusal.

@@ -24,8 +24,14 @@ package struct TransactionalAppend: Equatable, Sendable {
     /// Whether the client speaks the newer protocol (Produce 12, TxnOffsetCommit 5; for a marker,
     /// transaction.version 2): each transaction has an epoch of its own.
     package var usesNewProtocol: Bool
+    /// Set for a marker that another broker of Strom has sent.
+    package var fence: MarkerFence?
 
-    package init(verificationGuard: VerificationGuard? = nil, usesNewProtocol: Bool = false) {
+    package init(
+        verificationGuard: VerificationGuard? = nil, usesNewProtocol: Bool = false,
+        fence: MarkerFence? = nil
+    ) {
+        self.fence = fence
         self.verificationGuard = verificationGuard
         self.usesNewProtocol = usesNewProtocol
     }

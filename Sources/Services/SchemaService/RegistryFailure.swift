@@ -17,7 +17,7 @@ extension RegistryFailure {
 
     init(_ error: ReplicaError) {
         switch error {
-        case .notLeader, .deleted, .fencedLeaderEpoch, .unknownLeaderEpoch, .offsetNotAvailable,
+        case .notLeader, .fencedLeaderEpoch, .unknownLeaderEpoch, .offsetNotAvailable,
             .unknownLastFetchedEpoch:
             self = .noLeader
         case .notEnoughReplicas:

@@ -178,7 +178,9 @@ import Testing
         _ = try world.broker.controller.deleteTopics([.init(name: "t")], now: world.now)
         world.settle()
         #expect(world.broker.replica(of: old.id, 0) == nil)
-        #expect(replica.read(at: .zero, ReadRequest()).error == .deleted)
+        #expect(
+            replica.read(at: .zero, ReadRequest()).error
+                == .notLeader(leader: -1, epoch: replica.leaderEpoch))
         let new = try world.create("t")
         #expect(new.id != old.id)
         #expect(try world.append(["b"], to: world.replica("t")).baseOffset == .zero)

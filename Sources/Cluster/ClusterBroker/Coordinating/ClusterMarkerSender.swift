@@ -1,3 +1,4 @@
+import Bytes
 import ClusterCoordination
 import ClusterMetadata
 import ClusterTransactions
@@ -16,11 +17,14 @@ struct ClusterMarkerSender: MarkerSender {
     let now: Instant
 
     func deliver(_ task: MarkerTask, now wallTime: Timestamp) -> MarkerDelivery {
-        let leader = local.image().topics[task.partition.topic]?
-            .anyPartition(task.partition.partition.rawValue)?.leader
-        guard let leader, leader != nodeID else { return local.deliver(task, now: wallTime) }
-        guard leader >= 0 else { return .later }
-        return remote.withLock { $0.deliver(task, to: leader, now: now) }
+        guard let topic = local.image().topics[task.partition.topic],
+            let partition = topic.anyPartition(task.partition.partition.rawValue),
+            partition.leader != nodeID
+        else { return local.deliver(task, now: wallTime) }
+        guard partition.hasLeader else { return .later }
+        let order: MarkerOrder = MarkerOrder(
+            task, to: partition.leader, of: topic.id, in: partition.leaderEpoch)
+        return remote.withLock { $0.deliver(order, now: now) }
     }
 }
 
@@ -54,16 +58,17 @@ struct MarkerPosition: Hashable {
 
 extension WriteTxnMarkersRequest {
     /// Puts the partitions of a transaction together.
-    init(_ orders: [MarkerTask]) {
+    init(_ orders: [MarkerOrder]) {
         self.init()
         var positions: [ProducerIdentity: Int] = [:]
-        for task in orders {
+        for order in orders {
+            let task: MarkerTask = order.task
             let position = positions[task.producer] ?? markers.count
             if position == markers.count {
                 positions[task.producer] = position
                 markers.append(Markers(task))
             }
-            markers[position].add(task.partition)
+            markers[position].add(order)
         }
     }
 }
@@ -76,14 +81,17 @@ extension WriteTxnMarkersRequest.Markers {
         transactionResult = task.marker.isCommit
         coordinatorEpoch = task.marker.coordinatorEpoch
         transactionVersion = task.transactionVersion
+        decidedAt = task.decidedAt.rawValue
     }
 
     /// Adds a partition; those of a topic come one after the other.
-    fileprivate mutating func add(_ partition: TopicPartition) {
-        if topics.last?.name != partition.topic {
-            topics.append(Topics(name: partition.topic))
+    fileprivate mutating func add(_ order: MarkerOrder) {
+        let partition: TopicPartition = order.task.partition
+        if topics.last?.name != partition.topic || topics.last?.topicId != order.topicID {
+            topics.append(Topics(name: partition.topic, topicId: order.topicID))
         }
         topics[topics.count - 1].partitionIndexes.append(partition.partition.rawValue)
+        topics[topics.count - 1].leaderEpochs.append(order.leaderEpoch.rawValue)
     }
 }
 

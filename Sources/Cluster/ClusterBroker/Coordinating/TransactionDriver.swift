@@ -51,7 +51,8 @@ package final class TransactionDriver: Sendable {
     /// Who brings markers to the partitions of this broker.
     package var markerSender: LocalMarkerSender {
         LocalMarkerSender(
-            image: { [core] in core.image }, replicas: core.replicas, groups: core.groups)
+            image: { [core] in core.transactions.image }, replicas: core.replicas,
+            groups: core.groups)
     }
 
     /// When each of the prepared transactions that this broker coordinates was prepared.
@@ -91,9 +92,9 @@ package final class TransactionDriver: Sendable {
 
     /// Raises an alert for each transaction that was prepared over 15 minutes ago, since nothing else will end it.
     private func reportForgotten(at now: Timestamp) {
-        let latest: Int64 = now.rawValue - 900_000
+        let latest: Timestamp = now.earlier(byMilliseconds: 900_000)
         let found: [TransactionListing] = core.transactions.prepared.filter {
-            $0.preparedTime?.rawValue ?? .max < latest
+            $0.preparedTime ?? .distantFuture < latest
         }
         let alerts: [NodeAlert] = found.map { transaction in
             NodeAlert(
@@ -117,14 +118,15 @@ package final class TransactionDriver: Sendable {
         }
     }
 
-    private func take(_ response: WriteTxnMarkersResponse?, to orders: [MarkerTask]) {
+    private func take(_ response: WriteTxnMarkersResponse?, to orders: [MarkerOrder]) {
         let codes = response?.codes ?? [:]
         let now = core.clock()
         remoteMarkers.withLock { remote in
-            for task in orders {
+            for order in orders {
+                let task: MarkerTask = order.task
                 let place = MarkerPosition(producer: task.producer.id, partition: task.partition)
                 let fate = codes[place].map { RemoteMarkers.Fate($0, of: task) } ?? .open
-                remote.note(fate, of: task, now: now)
+                remote.note(fate, of: order, now: now)
             }
         }
         // What failed is tried again with a later round of periodic tasks.

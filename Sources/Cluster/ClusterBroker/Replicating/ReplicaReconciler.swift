@@ -39,6 +39,7 @@ final class ReplicaReconciler: Sendable {
     /// The topics of the last image that was followed while this broker could lead.
     private let followed = Lock<TopicTable?>(nil)
     private let messages: MessageMemory
+    private let interleave: @Sendable () -> Void
 
     init(_ resources: BrokerResources, given: BrokerConfiguration) {
         storage = resources.storage
@@ -53,6 +54,7 @@ final class ReplicaReconciler: Sendable {
         deletedNames = resources.deletedNames
         brokerLog = resources.brokerLog
         wallClock = resources.wallClock
+        interleave = resources.interleave
         self.given = given
         messages = MessageMemory(given, resources.memory, resources.brokerLog.log)
     }
@@ -128,11 +130,13 @@ final class ReplicaReconciler: Sendable {
             applyPartitionChange(indices, of: topic, configuration, in: image)
         }
         fetchers.begin()
+        interleave()
         guard mayLead else { return }
         followed.withLock { $0 = image.topics }
         coordinators.follow(
             image, on: node, replicas, removedTopics: Set(changes.removed.map(\.name)),
             wallTime: wallClock.withLock { $0 })
+        interleave()
     }
 
     /// Returns the topics to reconcile in ascending order; that is all of them if a broker's configs have changed.
@@ -255,6 +259,7 @@ final class ReplicaReconciler: Sendable {
     /// Lets go of a replica, and moves its directory out of the way.
     private func retire(_ replica: Replica) {
         replica.endService()
+        interleave()
         let directory = storage.directory(of: replica)
         replicas.remove(replica)
         fetchers.forget(PartitionKey(replica))

@@ -49,7 +49,7 @@ extension OffsetsPartition {
     ///   retries (as in Kafka); nothing was appended.
     package func end(
         _ marker: TransactionMarker, of producerID: ProducerID, epoch: ProducerEpoch,
-        transactionVersion: Int8, now: Timestamp
+        transactionVersion: Int8, fence: MarkerFence? = nil, now: Timestamp
     ) throws(ReplicaError) -> AppendedBatch {
         try state.withLock { state throws(ReplicaError) in
             guard state.phase == .serving else {
@@ -57,7 +57,7 @@ extension OffsetsPartition {
             }
             let appended = try replica.appendMarker(
                 marker, producerID: producerID, producerEpoch: epoch,
-                transactionVersion: transactionVersion, now: now)
+                transactionVersion: transactionVersion, fence: fence, now: now)
             if appended.baseOffset < appended.end {
                 state.offsets.refusals.end(producerID, commits: marker.isCommit, now: now)
                 state.offsets.end(producerID, commits: marker.isCommit)

@@ -2,7 +2,7 @@ package import ClusterCoordination
 package import ClusterGroups
 package import ClusterMetadata
 package import ClusterReplication
-import KafkaProtocol
+package import KafkaProtocol
 package import LogEngine
 package import Syscalls
 
@@ -14,6 +14,10 @@ package struct MarkerTask: Sendable, Equatable {
     package let marker: TransactionMarker
     /// The `transaction.version` that the transaction keeps to.
     package let transactionVersion: Int8
+    /// The offset after the decision in the coordinator's log.
+    ///
+    /// Nothing else tells the transactions of a producer apart that keeps its epoch, as librdkafka does.
+    package let decidedAt: Offset
 }
 
 /// The outcome of an attempt to deliver a marker.
@@ -37,16 +41,16 @@ package struct MarkerRefusal: Sendable, Equatable {
 
 /// Delivers markers to partitions; it is a coordinator's only access to other logs.
 ///
-/// A marker may be delivered twice, and the log recognizes the duplicate.
+/// A marker may be delivered twice, but never once its transaction is complete: see ``LogEngine/MarkerFence``.
 package protocol MarkerSender {
     func deliver(_ task: MarkerTask, now: Timestamp) -> MarkerDelivery
 }
 
 /// Delivers markers to the partitions that this broker leads.
 ///
-/// A transaction may include a topic that was created a moment ago, so each task is looked up in the current image.
+/// A partition needs no marker only if the image lacks it, so that image must have every topic that a transaction names.
 package struct LocalMarkerSender: MarkerSender {
-    /// Returns the image in force.
+    /// Returns ``TransactionCoordinator/image``.
     package let image: () -> MetadataImage
     package let replicas: Replicas
     package let groups: GroupCoordinator
@@ -93,16 +97,16 @@ package struct LocalMarkerSender: MarkerSender {
 }
 
 extension MarkerDelivery {
-    /// Classifies a failed append: a stale epoch is final, a deleted replica needs no marker, the rest is retried.
+    /// Classifies a failed append: a stale epoch is final, and the rest is retried.
     init(_ error: ReplicaError) {
         switch error {
         case .log(.producer(let reason)):
             switch reason {
             case .staleEpoch, .staleCoordinator: self = .refused(reason)
-            case .outOfOrderSequence, .unknownProducer, .outsideTransaction, .unverified:
+            case .outOfOrderSequence, .reusedSequence, .unknownProducer, .outsideTransaction,
+                .unverified:
                 self = .later
             }
-        case .deleted: self = .needless
         default: self = .later
         }
     }

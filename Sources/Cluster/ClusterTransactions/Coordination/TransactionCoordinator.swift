@@ -14,6 +14,7 @@ package final class TransactionCoordinator: Coordinator {
     package let driver: Mailbox<LoopEvent>
     private let partitions = CoordinatedPartitions<TransactionsPartition>(
         of: TopicName.transactionState)
+    private let followed: Lock<MetadataImage> = Lock(MetadataImage(clusterID: ""))
 
     package init(settings: TransactionSettings, memory: MemoryLedger) throws(Errno) {
         self.settings = settings
@@ -37,6 +38,11 @@ package final class TransactionCoordinator: Coordinator {
         return found
     }
 
+    /// The newest image that the coordinator has followed, which has every topic that its transactions can name.
+    ///
+    /// The broker publishes an image only after the coordinator has begun its work, so the published one may lack such a topic.
+    package var image: MetadataImage { followed.withLock { $0 } }
+
     /// All partitions that are coordinated here.
     package var all: [TransactionsPartition] { partitions.all }
 
@@ -56,6 +62,7 @@ package final class TransactionCoordinator: Coordinator {
     }
 
     package func follow(_ image: MetadataImage, on node: Int32, _ replicas: Replicas) {
+        followed.withLock { $0 = image }
         let version = image.features[SupportedFeature.transactionVersion, default: 0]
         let settings = settings
         let memory = memory

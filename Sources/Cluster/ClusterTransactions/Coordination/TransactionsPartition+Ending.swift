@@ -11,8 +11,11 @@ import Syscalls
 //     Prepare committed -> a marker in each partition -> all markers on the disk -> Complete
 //
 // Each step waits until the previous one is durable. After a crash, the next coordinator finds Prepare in the log and
-// writes the markers again. That is safe, because partitions recognize duplicate markers and the outcome cannot change
-// after Prepare.
+// writes the markers again. That is safe, because the producer cannot begin another transaction before Complete, and the
+// outcome cannot change after Prepare.
+//
+// That coordinator first commits Prepare once more. Until it has committed something, another replica may still have its
+// predecessor's Complete, and could succeed it. That one would let the next transaction begin, and fence no marker under way.
 
 extension TransactionsPartition {
     /// A transaction whose outcome is decided.
@@ -21,7 +24,9 @@ extension TransactionsPartition {
         let marker: TransactionMarker
         let version: Int8
         /// The coordinator's log must be committed up to this offset before the first marker is sent.
-        let decidedAt: Offset
+        ///
+        /// It is nil until this coordinator has written the decision itself.
+        let decidedAt: Offset?
         /// The partitions whose markers are not durable yet; the value is nil until the marker is appended locally.
         var left: [TopicPartition: Placed?]
     }
@@ -33,7 +38,7 @@ extension TransactionsPartition {
     }
 
     /// What is to be done for a transaction whose outcome is decided by the record before `goal`.
-    func ending(of transaction: Transaction, decidedAt goal: Offset) -> Ending {
+    func ending(of transaction: Transaction, decidedAt goal: Offset?) -> Ending {
         Ending(
             producer: transaction.identity,
             marker: TransactionMarker(
@@ -63,6 +68,7 @@ extension TransactionsPartition {
     /// - Returns: the markers that were refused for good, to be logged. As in Kafka, they do not delay completion.
     func drive(with markerSender: some MarkerSender, now: Timestamp) -> [MarkerRefusal] {
         guard isEnding, let committed = replica.committedEnd(inEpoch: epoch) else { return [] }
+        restateLoadedDecisions(now: now)
         var refusals: [MarkerRefusal] = []
         for (id, task) in tasks(decidedBefore: committed) {
             switch markerSender.deliver(task, now: now) {
@@ -91,16 +97,29 @@ extension TransactionsPartition {
 // MARK: - The steps
 
 extension TransactionsPartition {
+    /// Writes the Prepare records again that an earlier coordinator has left.
+    private func restateLoadedDecisions(now: Timestamp) {
+        state.withLock { state in
+            for id in state.ending.filter({ $0.value.decidedAt == nil }).keys.sorted() {
+                guard let transaction = state.known[id]?.transaction else { continue }
+                // Where the log refuses, it is tried again with the next call.
+                guard (try? put(transaction, of: id, in: &state, now: now)) != nil else { return }
+            }
+        }
+    }
+
     /// The undelivered markers of the transactions whose Prepare record is committed.
     private func tasks(decidedBefore committed: Offset) -> [(id: String, task: MarkerTask)] {
         let tasks = state.withLock { state in
-            state.ending.filter { $0.value.decidedAt <= committed }.flatMap { id, ending in
-                ending.left.filter { $0.value == nil }.keys.map { partition in
+            state.ending.flatMap { id, ending -> [(id: String, task: MarkerTask)] in
+                guard let decidedAt = ending.decidedAt, decidedAt <= committed else { return [] }
+                return ending.left.filter { $0.value == nil }.keys.map { partition in
                     (
                         id: id,
                         task: MarkerTask(
                             partition: partition, producer: ending.producer,
-                            marker: ending.marker, transactionVersion: ending.version)
+                            marker: ending.marker, transactionVersion: ending.version,
+                            decidedAt: decidedAt)
                     )
                 }
             }
@@ -142,7 +161,7 @@ extension TransactionsPartition {
     /// Arranges to wake the driver when the earliest uncommitted Prepare record is committed.
     private func watchUndecided(after committed: Offset) {
         let next = state.withLock { state in
-            state.ending.values.lazy.map(\.decidedAt).filter { $0 > committed }.min()
+            state.ending.values.lazy.compactMap(\.decidedAt).filter { $0 > committed }.min()
         }
         guard let next, !replica.watch(before: next, tell: driver) else { return }
         // It is committed by now, or the replica is out of service, which a periodic task looks after.

@@ -66,7 +66,7 @@ extension TransactionsPartition {
                 transaction.beginTime(at: now)
                 keep(Known(transaction: transaction, goal: end), of: id, in: &state)
                 guard transaction.isEnding else { continue }
-                state.ending[id] = ending(of: transaction, decidedAt: end)
+                state.ending[id] = ending(of: transaction, decidedAt: nil)
             }
             noteLoaded(state.entered, in: &state)
             state.phase = .serving

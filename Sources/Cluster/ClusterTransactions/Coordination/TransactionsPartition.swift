@@ -2,7 +2,7 @@ import Bytes
 import ClusterMetadata
 package import ClusterReplication
 import EventLoop
-import KafkaProtocol
+package import KafkaProtocol
 import LogEngine
 import Syscalls
 import Telemetry
@@ -22,7 +22,7 @@ import Telemetry
 package final class TransactionsPartition: Sendable {
     package let replica: Replica
     /// The coordinator epoch; partitions refuse a marker with an older one.
-    let epoch: LeaderEpoch
+    package let epoch: LeaderEpoch
     /// The leader epoch of the cluster's last ``DeclaredRestore``.
     let restoreEpoch: LeaderEpoch?
     let settings: TransactionSettings

@@ -8,7 +8,6 @@ extension ReplicaError {
     var code: ErrorCode {
         switch self {
         case .notLeader: .notLeaderOrFollower
-        case .deleted: .unknownTopicOrPartition
         case .fencedLeaderEpoch: .fencedLeaderEpoch
         case .unknownLeaderEpoch: .unknownLeaderEpoch
         case .notEnoughReplicas: .notEnoughReplicas
@@ -53,6 +52,8 @@ extension ProducerStateError {
         case .outOfOrderSequence: .outOfOrderSequenceNumber
         // Upon this code every client sends the batch again, to the same broker.
         case .unknownProducer: .notEnoughReplicas
+        // Upon this code every client aborts the transaction, and takes a new epoch (KIP-360).
+        case .reusedSequence: .unknownProducerId
         case .staleEpoch: .invalidProducerEpoch
         case .staleCoordinator: .transactionCoordinatorFenced
         case .outsideTransaction, .unverified: .invalidTxnState

@@ -42,7 +42,7 @@ package enum TxnOffsetCommit: Api {
         let commit = Commit(request, context)
         guard !commit.isEmpty else { return .reply(commit.reply()) }
         do throws(GroupError) {
-            guard isCurrent else { throw .notAvailable }
+            guard isCurrent, !context.connection.hasEnded else { throw .notAvailable }
             try context.checkClosure(
                 ofGroupsIn: request.topics.lazy.compactMap { context.image.topics[$0.name]?.id })
             let partition = try context.namedGroup(request.groupId)
@@ -73,11 +73,10 @@ package enum TxnOffsetCommit: Api {
             [partition.replica.partition], of: commit.producer, in: loop
         ) { now in
             let check = try? partition.transactionCheck(by: commit.producer.identity, now: now)
-            guard case .verify(let renewed)? = check, renewed != append.verificationGuard else {
-                return false
-            }
-            append.verificationGuard = renewed
-            return true
+            let renewed: VerificationGuard? =
+                if case .verify(let verificationGuard)? = check { verificationGuard } else { nil }
+            defer { append.verificationGuard = renewed }
+            return renewed != append.verificationGuard
         }
         var awaited = DelayedWrite(after: verification, keptByteCount: byteCount) { answer, loop in
             if let refusal = answer[0] {

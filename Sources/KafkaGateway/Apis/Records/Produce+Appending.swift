@@ -101,6 +101,12 @@ extension Produce.Pending {
             let terms = terms[position.number]
             if case .refused(let refusal) = terms { throw refusal }
             let replica = try Produce.replica(of: found, asked.index, context)
+            if terms.verificationGuard != nil,
+                SequencedBatch(asked, of: named, found, in: frame.bytes)?
+                    .overtakes(in: context.loop) == true
+            {
+                throw ProduceRefusal(.outOfOrderSequenceNumber)
+            }
             let admission: Admission = known ?? Admission(replica.configuration, in: context)
             if known == nil { known = admission }
             do throws(ProduceRefusal) {

@@ -13,7 +13,7 @@ extension Produce {
     /// The transactional producer; nil outside a transaction.
     ///
     /// - Throws: what keeps every partition from being written: no transactional id (P-19), batches of
-    ///   several producers (P-20).
+    ///   several producers (P-20), a client that has gone.
     static func transactionalProducer(
         of request: ProduceRequest, _ frame: RawSpan, _ context: RequestContext
     ) throws(ProduceRefusal) -> TransactionalProducer? {
@@ -31,6 +31,9 @@ extension Produce {
             }
         }
         guard let identity else { return nil }
+        guard !context.connection.hasEnded else {
+            throw ProduceRefusal(ErrorCode.notEnoughReplicas)
+        }
         guard let id = request.transactionalId else {
             throw ProduceRefusal(.transactionalIdAuthorizationFailed)
         }

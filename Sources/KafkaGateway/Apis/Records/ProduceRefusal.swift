@@ -48,6 +48,10 @@ struct ProduceRefusal: Error {
             isOfUnknownProducer = true
             message = "An earlier batch of the producer may be missing. Send the batches again."
         }
+        if case .log(.producer(.reusedSequence)) = error {
+            message =
+                "The batch has sequence numbers of a transaction that has ended. Abort this transaction, and repeat it."
+        }
         if case .closed(let closure) = error { message = closure.sentence }
         if error == .policyViolation {
             message =

@@ -8,8 +8,8 @@ import Syscalls
 
 /// A batch of an idempotent producer, which must not be stored while one before it is missing (I-10).
 ///
-/// It is made only for a batch that is refused, or whose producer the log does not know. ``LogEngine/RefusedBatches``
-/// has the rules.
+/// It is made only for a batch that is refused, that begins a transaction, or whose producer the log does not know.
+/// ``LogEngine/RefusedBatches`` has the rules.
 struct SequencedBatch {
     private let header: RecordBatchHeader
     private let stream: RefusedBatches.Stream
@@ -48,8 +48,13 @@ struct SequencedBatch {
         }
         guard code != refusal.code else { return refusal }
         var behind: ProduceRefusal = ProduceRefusal(code)
-        behind.message = "The batch before this one was refused. Send both again."
+        behind.message = "The batch before this one was refused."
         return behind
+    }
+
+    /// Whether this batch may not begin its transaction, because the one before it is to be sent again.
+    func overtakes(in loop: LoopContext) -> Bool {
+        loop.broker.refusedBatches.withLock { $0.overtakes(header, in: stream) }
     }
 
     /// Decides whether the log may accept this batch as the first of a producer that it does not know.

@@ -24,6 +24,7 @@ package enum EndTxn: Api {
 
     private static func end(_ request: EndTxnRequest, _ context: RequestContext) -> Outcome {
         do throws(TransactionError) {
+            guard !context.connection.hasEnded else { throw .notAvailable }
             let transactions = try context.transactions(of: request.transactionalId)
             let ended = try transactions.end(
                 request.transactionalId,

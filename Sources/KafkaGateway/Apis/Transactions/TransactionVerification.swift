@@ -13,8 +13,9 @@ import Syscalls
 /// For clients of the newer protocol the coordinator adds them; for older ones it tells whether they were
 /// added. A ``Waiting`` asks ``proceed(in:)`` until it has an answer (``DelayedWrite`` does). The
 /// guards that the logs gave out before go with the appends: a marker that comes between makes them void.
-/// Those of the transaction before may come late enough for that: so guards are renewed before the coordinator
-/// is asked again, and it is asked again where they did not outlast its answer.
+/// In the newer protocol, those of the transaction before may come late enough for that: so guards are renewed before the
+/// coordinator is asked again, and it is asked again where they did not outlast its answer. In the older one, the marker may have
+/// ended the request's own transaction, and the coordinator would answer for the next one. So the client must send it again.
 struct TransactionVerification: Prerequisite {
     private let partitions: [TopicPartition]
     private let renewGuards: (Timestamp) -> Bool
@@ -114,7 +115,10 @@ struct TransactionVerification: Prerequisite {
         do throws(TransactionError) {
             step = try asked(transactions, in: loop)
             // An answer counts for guards that are older than it.
-            if renewGuards(loop.wallTime) { step = try asked(transactions, in: loop) }
+            if renewGuards(loop.wallTime) {
+                guard producer.client == .implicit else { throw .notAvailable }
+                step = try asked(transactions, in: loop)
+            }
         } catch {
             guard error == .concurrent, !loop.isDue(retryDeadline) else { throw error }
             let backoffMs = loop.configuration.transactions.verificationBackoffMs
@@ -131,12 +135,12 @@ struct TransactionVerification: Prerequisite {
         guard producer.client == .implicit else {
             let verified = try transactions.verify(
                 partitions, of: producer.transactionalID, by: producer.identity)
-            return .recording(verified.goal, transactions.replica.leaderEpoch, verified.value)
+            return .recording(verified.goal, transactions.epoch, verified.value)
         }
         let added = try transactions.add(
             partitions, to: producer.transactionalID, by: producer.identity, clientVersion: 2,
             now: loop.now, wallTime: loop.wallTime)
-        return .recording(added.goal, transactions.replica.leaderEpoch, partitions.map { _ in nil })
+        return .recording(added.goal, transactions.epoch, partitions.map { _ in nil })
     }
 }
 
@@ -164,7 +168,9 @@ extension TransactionVerification {
             return nil
         }
         guard renewGuards(loop.wallTime) else { return told }
-        guard !loop.isDue(limit) else { return refused(.notAvailable) }
+        guard producer.client == .implicit, !loop.isDue(limit) else {
+            return refused(.notAvailable)
+        }
         step = .asking(loop.now)
         return proceed(in: loop)
     }

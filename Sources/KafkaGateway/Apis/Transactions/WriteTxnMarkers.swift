@@ -1,3 +1,4 @@
+import Bytes
 import ClusterBroker
 import ClusterCoordination
 import ClusterGroups
@@ -13,6 +14,7 @@ import Syscalls
 /// this broker leads (T-12, T-19, KIP-98).
 ///
 /// - v2: the version of the transaction's protocol (KIP-1228)
+/// - tagged: Strom's coordinators add the topic's id, and a ``LogEngine/MarkerFence`` for each partition
 package enum WriteTxnMarkers: Api {
     package static let key = ApiKey.writeTxnMarkers
     package static let versions: ClosedRange<Int16> = 1...2
@@ -88,7 +90,7 @@ extension WriteTxnMarkers.Pending {
                 var part: WriteTxnMarkersResponse.Markers.Topics.Partitions = .init(
                     partitionIndex: index)
                 do throws(MarkerRefusal) {
-                    let (replica, batch) = try append(asked, topic.name, index, context)
+                    let (replica, batch) = try append(asked, topic, position, context)
                     goals.append(
                         Goal(
                             replica: replica, batch: batch, marker: response.markers.count,
@@ -109,21 +111,26 @@ extension WriteTxnMarkers.Pending {
 
     /// - Returns: where it was appended, and what must be committed.
     private func append(
-        _ asked: WriteTxnMarkersRequest.Markers, _ name: String, _ index: Int32,
-        _ context: RequestContext
+        _ asked: WriteTxnMarkersRequest.Markers, _ named: WriteTxnMarkersRequest.Markers.Topics,
+        _ position: Int, _ context: RequestContext
     ) throws(MarkerRefusal) -> (Replica, AppendedBatch) {
         // A marker that names no producer would end nothing, and stay in the log forever.
         guard asked.producerId >= 0, asked.producerEpoch >= 0 else {
             throw MarkerRefusal(code: .invalidRequest)
         }
-        guard let topic = context.image.topics[name] else {
-            throw MarkerRefusal(code: .unknownTopicOrPartition)
+        guard let topic = context.image.topics[named.name],
+            named.topicId.isZero || named.topicId == topic.id
+        else { throw MarkerRefusal(code: .unknownTopicOrPartition) }
+        let fence: MarkerFence? = named.leaderEpochs.dropFirst(position).first.map {
+            MarkerFence(
+                leaderEpoch: LeaderEpoch(rawValue: $0), decidedAt: Offset(rawValue: asked.decidedAt)
+            )
         }
-        switch context.loop.route(topic, index) {
+        switch context.loop.route(topic, named.partitionIndexes[position]) {
         case .refused(let code): throw MarkerRefusal(code: code)
         case .here(let replica):
             do throws(ReplicaError) {
-                return (replica, try append(asked, to: replica, context))
+                return (replica, try append(asked, to: replica, fence, context))
             } catch {
                 throw MarkerRefusal(code: error.code)
             }
@@ -133,7 +140,8 @@ extension WriteTxnMarkers.Pending {
     /// Offsets that are pending in a partition of `__consumer_offsets` come into force with the marker, or
     /// are dropped.
     private func append(
-        _ asked: WriteTxnMarkersRequest.Markers, to replica: Replica, _ context: RequestContext
+        _ asked: WriteTxnMarkersRequest.Markers, to replica: Replica, _ fence: MarkerFence?,
+        _ context: RequestContext
     ) throws(ReplicaError) -> AppendedBatch {
         let marker = TransactionMarker(
             isCommit: asked.transactionResult, coordinatorEpoch: asked.coordinatorEpoch)
@@ -141,13 +149,14 @@ extension WriteTxnMarkers.Pending {
         guard replica.partition.topic == TopicName.consumerOffsets else {
             return try replica.appendMarker(
                 marker, producerID: producer.id, producerEpoch: producer.epoch,
-                transactionVersion: asked.transactionVersion, now: context.loop.wallTime)
+                transactionVersion: asked.transactionVersion, fence: fence,
+                now: context.loop.wallTime)
         }
         guard
             let groups = context.broker.groups.partition(at: replica.partition.partition.rawValue)
         else { throw .notLeader(leader: -1, epoch: replica.status.leaderEpoch) }
         return try groups.end(
             marker, of: producer.id, epoch: producer.epoch,
-            transactionVersion: asked.transactionVersion, now: context.loop.wallTime)
+            transactionVersion: asked.transactionVersion, fence: fence, now: context.loop.wallTime)
     }
 }

@@ -25,6 +25,7 @@ extension ClientConnection {
     /// The client sends no more.
     private func noteEnd() {
         if endedAt == nil { endedAt = loop.events.now }
+        info.hasEnded = true
         endWaits()
     }
 

@@ -36,16 +36,18 @@ package struct WriteTxnMarkersRequest: RequestMessage {
         package var coordinatorEpoch: Int32 = 0
         /// In versions 2+.
         package var transactionVersion: Int8 = 0
+        package var decidedAt: Int64 = -1
 
         package init() {}
 
-        package init(producerId: Int64 = 0, producerEpoch: Int16 = 0, transactionResult: Bool = false, topics: [Topics] = [], coordinatorEpoch: Int32 = 0, transactionVersion: Int8 = 0) {
+        package init(producerId: Int64 = 0, producerEpoch: Int16 = 0, transactionResult: Bool = false, topics: [Topics] = [], coordinatorEpoch: Int32 = 0, transactionVersion: Int8 = 0, decidedAt: Int64 = -1) {
             self.producerId = producerId
             self.producerEpoch = producerEpoch
             self.transactionResult = transactionResult
             self.topics = topics
             self.coordinatorEpoch = coordinatorEpoch
             self.transactionVersion = transactionVersion
+            self.decidedAt = decidedAt
         }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
@@ -57,7 +59,13 @@ package struct WriteTxnMarkersRequest: RequestMessage {
             if version >= 2 {
                 transactionVersion = reader.int8()
             }
-            reader.skipTags(true)
+            var tags = reader.tags()
+            while let tag = reader.next(&tags) {
+                switch tag {
+                case 10000: decidedAt = reader.int64()
+                default: break
+                }
+            }
         }
 
         @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
@@ -69,31 +77,57 @@ package struct WriteTxnMarkersRequest: RequestMessage {
             if version >= 2 {
                 writer.int8(transactionVersion)
             }
-            writer.noTags(true)
+            var tags = writer.tags()
+            if decidedAt != -1 {
+                writer.begin(10000, &tags)
+                writer.int64(decidedAt)
+                writer.end(&tags)
+            }
         }
 
         /// What one of `topics` holds.
         package struct Topics: Fields {
             package var name: String = ""
             package var partitionIndexes: [Int32] = []
+            package var topicId: Uuid = .zero
+            package var leaderEpochs: [Int32] = []
 
             package init() {}
 
-            package init(name: String = "", partitionIndexes: [Int32] = []) {
+            package init(name: String = "", partitionIndexes: [Int32] = [], topicId: Uuid = .zero, leaderEpochs: [Int32] = []) {
                 self.name = name
                 self.partitionIndexes = partitionIndexes
+                self.topicId = topicId
+                self.leaderEpochs = leaderEpochs
             }
 
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 name = reader.string(true)
                 partitionIndexes = reader.int32s(true)
-                reader.skipTags(true)
+                var tags = reader.tags()
+                while let tag = reader.next(&tags) {
+                    switch tag {
+                    case 10000: topicId = reader.uuid()
+                    case 10001: leaderEpochs = reader.int32s(true)
+                    default: break
+                    }
+                }
             }
 
             @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
                 writer.string(name, true)
                 writer.int32s(partitionIndexes, true)
-                writer.noTags(true)
+                var tags = writer.tags()
+                if !topicId.isZero {
+                    writer.begin(10000, &tags)
+                    writer.uuid(topicId)
+                    writer.end(&tags)
+                }
+                if !leaderEpochs.isEmpty {
+                    writer.begin(10001, &tags)
+                    writer.int32s(leaderEpochs, true)
+                    writer.end(&tags)
+                }
             }
         }
     }

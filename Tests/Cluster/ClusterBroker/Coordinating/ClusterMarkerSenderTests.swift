@@ -77,13 +77,16 @@ import Testing
     }
 
     @Test func `a request has one entry for each transaction`() throws {
-        func task(_ producer: Int64, _ topic: String, _ index: Int32) -> MarkerTask {
-            MarkerTask(
+        func task(_ producer: Int64, _ topic: String, _ index: Int32) -> MarkerOrder {
+            let task = MarkerTask(
                 partition: TransactedWorld.place(index, of: topic),
                 producer: ProducerIdentity(
                     id: ProducerID(rawValue: producer), epoch: ProducerEpoch(rawValue: 3)),
                 marker: TransactionMarker(isCommit: producer == 7, coordinatorEpoch: 5),
-                transactionVersion: 2)
+                transactionVersion: 2, decidedAt: Offset(rawValue: 10 * producer))
+            return MarkerOrder(
+                task, to: 2, of: Uuid(high: 1, low: topic == "a" ? 1 : 2),
+                in: LeaderEpoch(rawValue: 4 + index))
         }
         let request = WriteTxnMarkersRequest([
             task(7, "a", 0), task(7, "a", 2), task(7, "b", 1), task(8, "a", 0),
@@ -94,6 +97,9 @@ import Testing
         #expect(request.markers.allSatisfy { $0.transactionVersion == 2 })
         #expect(request.markers[0].topics.map(\.name) == ["a", "b"])
         #expect(request.markers[0].topics.map(\.partitionIndexes) == [[0, 2], [1]])
+        #expect(request.markers[0].topics.map(\.leaderEpochs) == [[4, 6], [5]])
+        #expect(request.markers[0].topics.map(\.topicId) == [1, 2].map { Uuid(high: 1, low: $0) })
+        #expect(request.markers.map(\.decidedAt) == [70, 80])
     }
 }
 

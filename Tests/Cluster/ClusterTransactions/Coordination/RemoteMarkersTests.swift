@@ -1,3 +1,4 @@
+import Bytes
 import KafkaProtocol
 import LogEngine
 import Syscalls
@@ -11,20 +12,25 @@ import Testing
     private var markers = RemoteMarkers()
     private var now = Instant(nanoseconds: 1_000_000_000)
 
-    private static func task(_ index: Int32, producer: Int64 = 7) -> MarkerTask {
-        MarkerTask(
+    private static func task(
+        _ index: Int32, to leader: Int32 = 2, in epoch: Int32 = 0, decidedAt: Int64 = 5
+    ) -> MarkerOrder {
+        let task = MarkerTask(
             partition: TransactedWorld.place(index),
             producer: ProducerIdentity(
-                id: ProducerID(rawValue: producer), epoch: ProducerEpoch(rawValue: 1)),
-            marker: TransactionMarker(isCommit: true, coordinatorEpoch: 0), transactionVersion: 2)
+                id: ProducerID(rawValue: 7), epoch: ProducerEpoch(rawValue: 1)),
+            marker: TransactionMarker(isCommit: true, coordinatorEpoch: 0), transactionVersion: 0,
+            decidedAt: Offset(rawValue: decidedAt))
+        return MarkerOrder(
+            task, to: leader, of: Uuid(high: 1, low: 1), in: LeaderEpoch(rawValue: epoch))
     }
 
-    /// Asks about orders for broker 2, as a round does.
+    /// Asks about orders, as a round does.
     ///
     /// - Returns: whether each is settled, and what is sent.
-    private mutating func round(_ tasks: MarkerTask...) -> ([Bool], [Int32: [MarkerTask]]) {
+    private mutating func round(_ tasks: MarkerOrder...) -> ([Bool], [Int32: [MarkerOrder]]) {
         let settled = tasks.map { task in
-            if case .later = markers.deliver(task, to: 2, now: now) { false } else { true }
+            if case .later = markers.deliver(task, now: now) { false } else { true }
         }
         return (settled, markers.takeRequests())
     }
@@ -58,17 +64,36 @@ import Testing
         _ = round(task)
         markers.note(.open, of: task, now: now)
         now = now.advanced(byMilliseconds: 50)
-        _ = markers.deliver(task, to: 3, now: now)
-        #expect(markers.takeRequests() == [3: [task]])
+        let moved = Self.task(0, to: 3, in: 1)
+        #expect(round(moved) == ([false], [3: [moved]]))
     }
 
     @Test mutating func `a task does not wait for a leader that was replaced`() {
         let task = Self.task(0)
         _ = round(task)
-        _ = markers.deliver(task, to: 3, now: now)
-        #expect(markers.takeRequests() == [3: [task]])
-        _ = markers.deliver(task, to: 3, now: now)
-        #expect(markers.takeRequests() == [:])
+        let moved = Self.task(0, to: 3, in: 1)
+        #expect(round(moved) == ([false], [3: [moved]]))
+        #expect(round(moved) == ([false], [:]))
+    }
+
+    @Test mutating func `only the answer to the newest request counts`() {
+        let first = Self.task(0)
+        let newest = Self.task(0, in: 2)
+        _ = round(first)
+        #expect(round(newest) == ([false], [2: [newest]]))
+        markers.note(.known(.needless), of: first, now: now)
+        #expect(round(newest) == ([false], [:]))
+        markers.note(.known(.needless), of: newest, now: now)
+        #expect(round(newest) == ([true], [:]))
+    }
+
+    /// The first transaction has ended meanwhile, because its partition came to the coordinator's broker.
+    @Test mutating func `a late answer does not complete the producer's next transaction`() {
+        let first = Self.task(0)
+        let next = Self.task(0, decidedAt: 8)
+        _ = round(first)
+        markers.note(.known(.needless), of: first, now: now)
+        #expect(round(next) == ([false], [2: [next]]))
     }
 
     @Test mutating func `what nobody asks about any more is forgotten`() {

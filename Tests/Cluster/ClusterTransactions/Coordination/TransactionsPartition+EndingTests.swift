@@ -84,6 +84,48 @@ import Testing
         #expect(try world.state() == .completeCommit)
     }
 
+    @Test func `a replica that is given up needs its marker while the image has its partition`()
+        throws
+    {
+        let world = try TransactedWorld()
+        _ = try world.transact()
+        try world.broker.replica("t", 0).endService()
+        world.finish()
+        #expect(try world.state() == .prepareCommit)
+    }
+
+    @Test func `a new coordinator sends no marker before it has committed the decision itself`()
+        throws
+    {
+        let world = try TransactedWorld()
+        _ = try world.transact(version: 0)
+        world.broker.settle()
+        try world.crash(.kill)
+        world.drive()
+        #expect(try world.story(0) == ["record"])
+        world.broker.settle()
+        world.drive()
+        #expect(try world.story(0) == ["record", "commit 0"])
+    }
+
+    /// A new coordinator begins its work before the broker publishes the image that has made it one.
+    @Test func `a topic that the published image still lacks needs its marker`() throws {
+        let world = try TransactedWorld()
+        let broker = world.broker.broker
+        let producer = try world.begin()
+        _ = try world.partition.add(
+            [TransactedWorld.place(0, of: "new")], to: TransactedWorld.id, by: producer,
+            clientVersion: 0, now: world.clock, wallTime: world.broker.now)
+        try world.end(by: producer, commits: true, version: 0)
+        world.broker.settle()
+        let other = try TransactedWorld()
+        try other.broker.create("new")
+        broker.transactions.follow(
+            other.broker.broker.image, on: broker.nodeID, broker.core.replicas)
+        world.finish()
+        #expect(try world.state() == .prepareCommit)
+    }
+
     @Test func `a topic that was made while markers go out gets its own`() throws {
         let world = try TransactedWorld()
         let markerSender = world.broker.broker.transactionDriver.markerSender

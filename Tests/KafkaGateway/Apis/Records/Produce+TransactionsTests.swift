@@ -77,6 +77,99 @@ import Testing
         #expect(try world.write(["a"], to: "t", partition: 1, by: producer, version: version) == 0)
     }
 
+    /// A producer of the older protocol has written the sequences 0 and 1 in a transaction, and has aborted it.
+    private func afterAbort() throws -> (world: ApiWorld, producer: TestProducer) {
+        let world = try ApiWorld()
+        try world.create("t")
+        let producer = try world.producer("x")
+        #expect(try world.add([0], of: "t", to: producer) == [0])
+        #expect(try world.write(["a", "b"], to: "t", by: producer, version: 11) == 0)
+        #expect(try world.endTransaction(of: producer, commits: false, version: 4).errorCode == 0)
+        return (world, producer)
+    }
+
+    @Test(arguments: [["c"], ["c", "d"], ["c", "d", "e"]])
+    func `a batch with the sequences of an aborted one is refused, whatever its length`(
+        values: [String]
+    ) throws {
+        let (world, producer) = try afterAbort()
+        world.end()
+        #expect(try world.add([0], of: "t", to: producer) == [0])
+        #expect(try world.write(values, to: "t", by: producer, version: 11) == 59)
+        #expect(try world.end("t") == 3)
+    }
+
+    /// Java's producer would send it again for ever after UNKNOWN_PRODUCER_ID.
+    @Test func `a repeat from the open transaction that the log has forgotten is out of order`()
+        throws
+    {
+        let (world, producer) = try afterAbort()
+        world.end()
+        #expect(try world.add([0], of: "t", to: producer) == [0])
+        for sequence: Int32 in 2..<8 {
+            #expect(
+                try world.write(["c"], to: "t", by: producer, sequence: sequence, version: 11) == 0)
+        }
+        #expect(try world.write(["c"], to: "t", by: producer, sequence: 2, version: 11) == 45)
+    }
+
+    @Test func `the batch after such a one is not told to come again`() throws {
+        let (world, producer) = try afterAbort()
+        world.end()
+        #expect(try world.add([0], of: "t", to: producer) == [0])
+        #expect(try world.write(["c", "d", "e"], to: "t", by: producer, version: 11) == 59)
+        #expect(try world.write(["f"], to: "t", by: producer, sequence: 3, version: 11) == 59)
+    }
+
+    @Test
+    func `a client that has gone writes nothing into its next transaction, and does not end it`()
+        throws
+    {
+        let (world, producer) = try afterAbort()
+        world.end()
+        #expect(try world.add([0], of: "t", to: producer) == [0])
+        world.connection.hasEnded = true
+        #expect(try world.write(["c"], to: "t", by: producer, sequence: 2, version: 11) == 19)
+        #expect(try world.endTransaction(of: producer, commits: false, version: 4).errorCode == 15)
+        #expect(try world.end("t") == 3)
+        #expect(try world.describe("x").transactionState == "Ongoing")
+    }
+
+    /// librdkafka would take the success of the second batch for that of the first.
+    @Test func `a batch that fits the log does not overtake one that is to be sent again`() throws {
+        let (world, producer) = try afterAbort()
+        #expect(try world.write(["c", "d"], to: "t", by: producer, version: 11) == 19)
+        world.end()
+        #expect(try world.add([0], of: "t", to: producer) == [0])
+        #expect(try world.write(["e"], to: "t", by: producer, sequence: 2, version: 11) == 19)
+        #expect(try world.write(["c", "d"], to: "t", by: producer, version: 11) == 59)
+    }
+
+    @Test func `a late repeat of an ended transaction's batch does not harm the next one`() throws {
+        let (world, producer) = try afterAbort()
+        world.end()
+        #expect(try world.add([0], of: "t", to: producer) == [0])
+        #expect(try world.write(["a", "b"], to: "t", by: producer, version: 11) == 59)
+        for _ in 0..<2 {
+            #expect(try world.write(["c"], to: "t", by: producer, sequence: 2, version: 11) == 0)
+        }
+        #expect(try world.write(["a", "b"], to: "t", by: producer, version: 11) == 59)
+        #expect(try world.end("t") == 4)
+    }
+
+    @Test func `a batch that had to come again does not delay the next transaction`() throws {
+        let (world, producer) = try afterAbort()
+        #expect(try world.write(["c"], to: "t", by: producer, sequence: 2, version: 11) == 19)
+        for sequence: Int32 in [2, 3] {
+            world.end()
+            #expect(try world.add([0], of: "t", to: producer) == [0])
+            #expect(
+                try world.write(["c"], to: "t", by: producer, sequence: sequence, version: 11) == 0)
+            #expect(
+                try world.endTransaction(of: producer, commits: true, version: 4).errorCode == 0)
+        }
+    }
+
     @Test func `a batch without the transactional id, or batches of two producers, are refused`()
         throws
     {
