@@ -82,6 +82,10 @@ package struct Scenario: Sendable, CustomStringConvertible {
         Scenario("derived", seeds: 30, steps: 16, minEventsPerSeed: ["rows": 5]) {
             try DerivedWorld(seed: $0)
         },
+        Scenario(
+            "markers", seeds: 100, steps: 60,
+            minEventsPerSeed: ["commits": 5, "aborts": 2, "reused sequences": 0.2]
+        ) { try MarkerWorld(seed: $0) },
         Scenario("mirror", seeds: 30, steps: 16) { try MirrorWorld(seed: $0) },
         Scenario("damage", seeds: 12, steps: 24) { DamageWorld(seed: $0) },
         Scenario("tier", seeds: 300, steps: 250) { try TierWorld(seed: $0) },

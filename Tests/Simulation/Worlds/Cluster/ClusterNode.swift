@@ -173,9 +173,15 @@ final class ClusterNode {
                 node: node, life: number, clusterID: clusterID, disks: disks, stage: stage,
                 timer: timer)
         }
+        let working = Lock<SimulatedProcess?>(nil)
         environment.later = { work in
-            stage.add(to: (node, number), within: 0..<2_000) { _ in work() }
+            stage.add(to: (node, number), within: 0..<2_000) { process in
+                working.withLock { $0 = process }
+                work()
+                working.withLock { $0 = nil }
+            }
         }
+        environment.interleave = { working.withLock { $0 }?.interleave() }
         environment.serviceWork = { work in
             stage.add(
                 to: (node, number),

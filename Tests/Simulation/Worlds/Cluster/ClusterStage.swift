@@ -26,6 +26,8 @@ final class ClusterStage: Sendable {
         var errors: [Int64]
         /// How much later than other messages the metadata log reaches a node.
         var metadataDelaysMs: [Int: Int64] = [:]
+        /// Nil unless the threads and the markers of a node race each other.
+        var races: Races?
         var listeners: [Listener] = []
         /// The open connections, and some that have ended.
         var connections: [SimulatedConnection] = []
@@ -44,6 +46,8 @@ final class ClusterStage: Sendable {
                 rates: Array(repeating: 1, count: nodes),
                 errors: (0..<nodes).map { Int64($0) * -3_600_000 }))
     }
+
+    var races: Races? { state.withLock { $0.races } }
 
     /// Draws random numbers.
     func draw<Value>(_ body: (inout SeededGenerator) -> Value) -> Value {

@@ -120,6 +120,10 @@ extension ClusterWorld {
         }
         try wait("a reader does not get all committed records") { self.hasReadAll(clients.reader) }
         try clients.checkers.checkWhole()
+        for partition in clients.topics.partitions {
+            guard let replica = leader(of: partition) else { continue }
+            try clients.checkers.checkMarkers(in: replica)
+        }
         for id in TransactionClients.ids { try checkOffset(of: id, clients) }
         let other = committedReader(of: clients.topics, nil)
         try wait("a new reader does not get all committed records") { self.hasReadAll(other) }

@@ -15,7 +15,7 @@ internal import Telemetry
 /// - `ClusterWorld+Clients`: changes of metadata
 /// - `ClusterWorld+Records`: producers and readers
 /// - `ClusterWorld+RenewedTopic`: a topic that is deleted and created again
-/// - `ClusterWorld+Transactions`: transactional producers
+/// - `ClusterWorld+Transactions`: transactional producers; a ``MarkerWorld`` has only these
 /// - `ClusterWorld+Groups`: members of groups
 /// - `ClusterWorld+Queues`: a share group
 /// - `ClusterWorld+Keys`: a compacted topic
@@ -81,7 +81,7 @@ package final class ClusterWorld: SeededWorld {
     var groups: GroupClients?
     let hasQueues: Bool
     var queue: QueueClients?
-    let hasTransactions: Bool
+    var hasTransactions: Bool
     var transactions: TransactionClients?
     /// The producer ids that brokers have given.
     var producerIDs: Set<Int64> = []

@@ -2,10 +2,12 @@ internal import Bytes
 internal import ClusterBroker
 internal import ClusterMetadata
 internal import ClusterReplication
+internal import ClusterTransactions
 internal import EventLoop
 internal import KafkaGateway
 internal import KafkaProtocol
 internal import LogEngine
+internal import SimulationCore
 internal import StorageSimulation
 internal import Syscalls
 
@@ -124,9 +126,21 @@ final class SimulatedProcess: @unchecked Sendable {
     func planMarkers() {
         guard !hasMarkerRound, broker.transactionDriver.mustDriveTransactions else { return }
         hasMarkerRound = true
-        stage.add(to: (node, number), within: 0..<2_000) { process in
+        let isSlow = stage.races.map { races in stage.draw { $0.happens(races.slowRounds) } }
+        stage.add(to: (node, number), within: 0..<(isSlow == true ? 300_000 : 2_000)) { process in
             process.hasMarkerRound = false
             process.broker.transactionDriver.driveTransactions(now: process.wallTime)
         }
+    }
+
+    /// Lets some of the other threads run while an image is being published.
+    func interleave() {
+        guard stage.races != nil else { return }
+        // Threads that ran at every step would leave nothing to do for the rare one at which a replica is half retired.
+        let chance = broker.replicas.all.allSatisfy(\.status.isOnline) ? 0.05 : 0.8
+        func runs() -> Bool { !isDown && stage.draw { $0.happens(chance) } }
+        if runs() { _ = broker.transactions.load(now: now) }
+        if runs() { broker.transactionDriver.driveTransactions(now: wallTime) }
+        if runs() { turn() }
     }
 }

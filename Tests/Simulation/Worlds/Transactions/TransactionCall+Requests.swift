@@ -137,7 +137,8 @@ extension TransactionAnswer {
 
     fileprivate init(ofPartition code: Int16) {
         let error = ErrorCode(rawValue: code)
-        let mustAbort = error == .outOfOrderSequenceNumber || error == .invalidTxnState
+        let mustAbort = [.outOfOrderSequenceNumber, .invalidTxnState, .unknownProducerId]
+            .contains(error)
         self = mustAbort ? .abort("\(error)") : Self(ofCoordinator: code)
     }
 

@@ -12,6 +12,9 @@ struct TransactionClient {
     /// each transaction has an epoch of its own.
     let isNewProtocol: Bool
     let timeoutMs: Int32
+    /// Whether it aborts as librdkafka does: it takes a new epoch only after a refusal, and so reuses the sequences of
+    /// batches that were not answered.
+    let keepsEpoch: Bool
 
     private(set) var phase = Phase.starting
     private(set) var outstanding: TransactionCall?
@@ -37,8 +40,10 @@ struct TransactionClient {
     }
 
     init(
-        index: Int, transactionalID: String, isNewProtocol: Bool, timeoutMs: Int32
+        index: Int, transactionalID: String, isNewProtocol: Bool, timeoutMs: Int32,
+        keepsEpoch: Bool = false
     ) {
+        self.keepsEpoch = keepsEpoch
         self.index = index
         self.transactionalID = transactionalID
         self.isNewProtocol = isNewProtocol
@@ -128,7 +133,9 @@ struct TransactionClient {
             // What is refused to who begins or ends cannot be aborted.
             switch call.request {
             case .begin, .end: phase = .dead
-            default: giveUp()
+            default:
+                isUnsure = true
+                giveUp()
             }
         }
         return true
@@ -169,7 +176,7 @@ struct TransactionClient {
         guard case .writing = phase else { return }
         outstanding = nil
         mustAskAgain = false
-        isUnsure = true
+        isUnsure = isUnsure || !keepsEpoch
         phase = .ending(commits: false)
     }
 }

@@ -20,7 +20,7 @@ final class ServedConnection {
     private var received: [Request] = []
     /// Those that have begun and whose replies are not sent.
     private var owed: [Request] = []
-    private var isClientGone = false
+    private var isClientGone: Bool { info.hasEnded }
     private var isStopping = false
     /// No request begins before this time: the client is throttled, or there was no memory.
     private var heldUntil: Instant?
@@ -82,7 +82,7 @@ final class ServedConnection {
     /// The client has closed its end.
     ///
     /// What it sent before is still served.
-    func noteEnd() { isClientGone = true }
+    func noteEnd() { info.hasEnded = true }
 
     // MARK: A turn
 

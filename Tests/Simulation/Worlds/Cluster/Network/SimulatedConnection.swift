@@ -111,10 +111,13 @@ final class SimulatedConnection: @unchecked Sendable {
     }
 
     /// Loses what is under way, and tells the sender a moment later; until then its requests go to a new connection.
-    func breakOff() {
+    ///
+    /// With `isServedOn` the broker learns of the end at once, and goes on with the requests that it has received.
+    func breakOff(isServedOn: Bool = false) {
         guard isOpen else { return }
         let failed = pending
         let broker = served
+        if isServedOn { served.take()?.connection.noteEnd() }
         discard()
         if let broker, let machine = stage.listener(at: address)?.machine {
             stage.add(to: (machine, broker.process), within: 0..<1000) { $0.turn() }

@@ -49,6 +49,12 @@ final class SimulatedPeers: PeerNetwork, @unchecked Sendable {
                 stage.add(origin.event { _ in completion(result) }, after: delayMs * 1_000)
             }
         }
+        if [.markers, .verification].contains(line.purpose), let races = stage.races {
+            let encoded = EncodedRequest(request) { $0 }
+            return stage.race(races, from: origin, to: address, completion) { other, done in
+                (other ?? connection).send(encoded, timeoutMs: timeoutMs, done)
+            }
+        }
         guard let relayed = request as? RelayRequest else {
             return connection.send(EncodedRequest(request) { $0 }, timeoutMs: timeoutMs, completion)
         }

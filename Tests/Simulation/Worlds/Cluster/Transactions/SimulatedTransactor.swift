@@ -29,10 +29,13 @@ final class SimulatedTransactor: @unchecked Sendable {
         self.topics = topics
         self.checkers = checkers
         self.stage = stage
+        let keepsEpoch = stage.races != nil && random.happens(0.85)
         client = TransactionClient(
-            index: number, transactionalID: transactionalID, isNewProtocol: random.happens(0.6),
-            timeoutMs: random.pick([5_000, 15_000]))
-        slot = ConnectionSlot(on: stage)
+            index: number, transactionalID: transactionalID,
+            isNewProtocol: !keepsEpoch && random.happens(0.6),
+            timeoutMs: random.pick([5_000, 15_000]), keepsEpoch: keepsEpoch)
+        // No broker can tell a late batch that it has never seen from one of the next transaction in the same epoch.
+        slot = ConnectionSlot(deliversLate: !keepsEpoch, on: stage)
         slotOfSingleCalls = ConnectionSlot(deliversLate: false, on: stage)
     }
 
@@ -47,6 +50,11 @@ final class SimulatedTransactor: @unchecked Sendable {
 
     /// Begins no more transactions.
     func stop() { isStopping = true }
+
+    /// Breaks its connections, so that their answers are lost.
+    func disconnect() {
+        for slot in [slot, slotOfSingleCalls] { slot.current?.breakOff(isServedOn: true) }
+    }
 
     /// Asks the next thing, if there is one.
     func ask() {
@@ -99,12 +107,15 @@ final class SimulatedTransactor: @unchecked Sendable {
             return stage.later(within: 500..<100_000) { [self] in ask() }
         }
         client.mustAskAgain = false
-        findLeader(for: call)
+        client.keepsEpoch ? giveUp(call) : findLeader(for: call)
     }
 
-    /// Sends a call again that was not answered, or aborts the transaction.
+    /// Sends a call again that has not succeeded, or aborts the transaction.
     private func giveUp(_ call: TransactionCall) {
-        if stage.draw({ $0.happens(0.2) }) { client.giveUp() }
+        var chance = 0.2
+        // librdkafka aborts when the application asks, which has nothing to wait for before its first batch.
+        if client.keepsEpoch { chance = if case .produce = call.request { 0.4 } else { 0 } }
+        if stage.draw({ $0.happens(chance) }) { client.giveUp() }
         client.outstanding == nil ? ask() : findLeader(for: call)
     }
 }

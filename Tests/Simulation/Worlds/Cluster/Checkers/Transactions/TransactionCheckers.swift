@@ -1,10 +1,11 @@
 internal import ClusterGroups
+internal import ClusterReplication
 internal import KafkaProtocol
 internal import LogEngine
 internal import SimulationCore
 internal import Syscalls
 
-/// What must hold for the transactions of a cluster: R8, TX1 to TX4.
+/// What must hold for the transactions of a cluster: R8, TX1 to TX5.
 ///
 /// It reports to the checkers of records, whose breaches the world throws.
 final class TransactionCheckers: Sendable {
@@ -14,6 +15,7 @@ final class TransactionCheckers: Sendable {
     private struct State {
         var seen = SeenTransactions()
         var lastCall = 0
+        var reusedSequenceCount = 0
     }
 
     init(reportingTo reports: RecordCheckers) {
@@ -50,8 +52,14 @@ final class TransactionCheckers: Sendable {
     ) {
         state.withLock { state in
             _ = client.take(answer, to: call.number, &state.seen.book)
+            if case .abort("\(ErrorCode.unknownProducerId)") = answer {
+                state.reusedSequenceCount += 1
+            }
         }
     }
+
+    /// How often a producer was told that it reuses sequences.
+    var reusedSequenceCount: Int { state.withLock { $0.reusedSequenceCount } }
 
     // MARK: Readers and groups
 
@@ -80,6 +88,12 @@ final class TransactionCheckers: Sendable {
     /// Checks that all transactions are whole, when all have ended.
     func checkWhole() throws(Breach) {
         try state.withLock { state throws(Breach) in try state.seen.checkWhole() }
+    }
+
+    /// Checks the markers in a leader's log, when all transactions have ended.
+    func checkMarkers(in replica: Replica) throws {
+        var markers = MarkersInLog(of: replica.partition, state.withLock { $0.seen.book })
+        for batch in replica.localBatches() { try markers.take(batch) }
     }
 
     /// Checks the last offset of a group, when all transactions have ended.
