@@ -16,11 +16,11 @@ extension Controller {
         try decide(now: now) { draft in
             let settings = draft.configuration.tokens
             let asked = lifetimeMs > 0 ? lifetimeMs : .max
-            let limit = now.advanced(byAtMost: min(asked, settings.maxLifetimeMs))
+            let limit = now.advanced(byMilliseconds: min(asked, settings.maxLifetimeMs))
             let token = DelegationToken(
                 id: draft.newTokenID(), owner: owner, requester: requester, renewers: renewers,
                 issued: now, limit: limit,
-                end: min(limit, now.advanced(byAtMost: settings.renewalMs)))
+                end: min(limit, now.advanced(byMilliseconds: settings.renewalMs)))
             return Result { () throws(ClusterError) in
                 guard settings.secret != nil else { throw .tokensOff }
                 try draft.checkRoom(for: RetainedRecords.recordByteCount, isNew: true)
@@ -53,7 +53,7 @@ extension Controller {
                 let period =
                     isRenewal
                     ? min(milliseconds > 0 ? milliseconds : .max, settings.renewalMs) : milliseconds
-                token.end = min(token.limit, now.advanced(byAtMost: period))
+                token.end = min(token.limit, now.advanced(byMilliseconds: period))
                 draft.add(token.record)
                 return token.end
             }
@@ -76,13 +76,5 @@ extension Draft {
     fileprivate mutating func remove(_ token: DelegationToken) {
         let record: RemoveDelegationTokenRecord = .init(tokenId: token.id)
         add(.removeDelegationToken(record))
-    }
-}
-
-extension Timestamp {
-    /// Returns a later time, saturating on overflow.
-    fileprivate func advanced(byAtMost milliseconds: Int64) -> Timestamp {
-        let (sum, isTooLarge) = rawValue.addingReportingOverflow(milliseconds)
-        return Timestamp(rawValue: isTooLarge ? .max : sum)
     }
 }

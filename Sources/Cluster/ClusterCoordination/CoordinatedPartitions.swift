@@ -47,7 +47,7 @@ package final class CoordinatedPartitions<Partition: AnyObject & Sendable>: Send
         let partition: Partition
         var attempts = 0
         /// The earliest time of the next attempt.
-        var due = Instant(nanoseconds: .min)
+        var due: Instant = .distantPast
         /// Why it could not be loaded the last time.
         var failure: LoadFailure?
     }

@@ -193,7 +193,7 @@ final class PeerSession {
         case .next: ask(login, versions)
         case .complete(let lifetimeMs):
             if lifetimeMs > 0 {
-                loginEnd = context.loop.now.advanced(byMilliseconds: lifetimeMs * 4 / 5)
+                loginEnd = context.loop.now.advanced(byMilliseconds: lifetimeMs / 5 * 4)
             }
             open(versions)
         case .failed(let reason):

@@ -139,7 +139,8 @@ extension Replica: LogHolder {
             )
         }
         guard horizon > known else { return known }
-        let time = Timestamp(rawValue: max(0, now.rawValue - configuration.minCompactionLagMs + 1))
+        let oldest: Timestamp = now.earlier(byMilliseconds: configuration.minCompactionLagMs - 1)
+        let time: Timestamp = max(Timestamp(rawValue: 0), oldest)
         let young: FoundOffset? = try? offset(for: .timestamp(time), replicaID: Self.debuggingID)
         return max(known, min(horizon, young?.offset ?? horizon))
     }

@@ -67,7 +67,9 @@ extension RequestContext {
         guard let (partitions, time) = partition.classicAssignment(of: group, ledBy: member) else {
             return nil
         }
-        return timeOfSwitch(missedBy: partitions).map { time.rawValue < $0 + Self.assigningMs }
+        return timeOfSwitch(missedBy: partitions).map {
+            time.milliseconds(since: Timestamp(rawValue: $0)) < Self.assigningMs
+        }
     }
 
     /// Calls `abort`, and ends the connection without an answer if the transaction has missed a recent switch.

@@ -37,8 +37,7 @@ package struct BatchRetention {
         self.firstDirty = firstDirty
         self.mappedEnd = mappedEnd
         self.now = now.rawValue
-        let (sum, overflows) = now.rawValue.addingReportingOverflow(configuration.deleteRetentionMs)
-        horizon = overflows ? .max : sum
+        horizon = now.advanced(byMilliseconds: configuration.deleteRetentionMs).rawValue
     }
 
     /// What becomes of a batch's records.

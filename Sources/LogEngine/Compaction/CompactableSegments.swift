@@ -15,7 +15,7 @@ package struct CompactableSegments: Sendable {
     /// Those before the first that is younger than `min.compaction.lag.ms`.
     package func oldEnough(now: Timestamp) throws(LogError) -> CompactableSegments {
         guard configuration.minCompactionLagMs > 0 else { return self }
-        let latest = now.rawValue.subtractingSaturated(configuration.minCompactionLagMs)
+        let latest: Int64 = now.earlier(byMilliseconds: configuration.minCompactionLagMs).rawValue
         var old = self
         do throws(Errno) {
             for (index, segment) in zip(segments.indices, segments)
@@ -44,7 +44,7 @@ package struct CompactableSegments: Sendable {
     /// Whether the oldest of these records has waited too long.
     private func isOverdue(_ dirty: [ClosedSegment], now: Timestamp) throws(LogError) -> Bool {
         guard configuration.maxCompactionLagMs < .max else { return false }
-        let latest = now.rawValue.subtractingSaturated(configuration.maxCompactionLagMs)
+        let latest: Int64 = now.earlier(byMilliseconds: configuration.maxCompactionLagMs).rawValue
         do throws(Errno) {
             for segment in dirty {
                 var scan = HeaderScan(
@@ -57,13 +57,5 @@ package struct CompactableSegments: Sendable {
             throw .disk(error)
         }
         return false
-    }
-}
-
-extension Int64 {
-    /// The difference, or `min` if it overflows.
-    package func subtractingSaturated(_ other: Int64) -> Int64 {
-        let (difference, overflows) = subtractingReportingOverflow(other)
-        return overflows ? .min : difference
     }
 }

@@ -95,7 +95,7 @@ extension PartitionLog {
         let deletedBefore = deleted.count
         do throws(Errno) {
             for source in compacted.sources {
-                try retire(source, now: Timestamp(rawValue: .max), suffix: swap.suffix)
+                try retire(source, now: .distantFuture, suffix: swap.suffix)
             }
             try nameIndexes(of: compacted.segment)
         } catch {

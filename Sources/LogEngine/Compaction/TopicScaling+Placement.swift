@@ -41,7 +41,7 @@ extension TopicConfiguration {
     /// Says which records of a partition compaction keeps by now; nil if it removes no moved keys.
     package func removalOfMovedKeys(in partition: Int32, now: Timestamp) -> PartitionKeyFilter? {
         guard let scaling = definition.state.scaling else { return nil }
-        let latestMs: Int64 = now.rawValue.subtractingSaturated(movedKeysRetentionMs)
+        let latestMs: Int64 = now.earlier(byMilliseconds: movedKeysRetentionMs).rawValue
         return scaling.keyFilter(
             of: partition, afterSteps: scaling.steps.count { $0.timeMs <= latestMs })
     }

@@ -39,7 +39,8 @@ extension ManifestPage {
         span = SegmentSpan(
             baseOffset: Offset(rawValue: reader.read()), endOffset: Offset(rawValue: reader.read()),
             byteCount: reader.read(), oldestTime: Timestamp(rawValue: reader.read()),
-            latestTime: Timestamp(rawValue: reader.read()), firstTimestamp: reader.read(),
+            latestTime: Timestamp(rawValue: reader.read()),
+            firstTimestamp: Timestamp(rawValue: reader.read()),
             largestTimestamp: reader.read())
         let length = reader.read(Int16.self)
         origin = length < 0 ? previous?.origin : reader.readOrigin(Int(length))
@@ -53,7 +54,7 @@ extension ManifestPage {
         writer.write(span.byteCount)
         writer.write(span.oldestTime.rawValue)
         writer.write(span.latestTime.rawValue)
-        writer.write(span.firstTimestamp)
+        writer.write(span.firstTimestamp.rawValue)
         writer.write(span.largestTimestamp)
         guard origin != previous?.origin else { return writer.write(Self.sameOrigin) }
         writer.write(Int16(origin?.utf8.count ?? 0))

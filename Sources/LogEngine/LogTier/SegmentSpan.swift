@@ -11,8 +11,8 @@ package struct SegmentSpan: Sendable, Equatable {
     /// The time from which the age of the first segment counts, and the latest such time of any segment.
     let oldestTime: Timestamp
     let latestTime: Timestamp
-    /// The smallest timestamp with which a segment begins; `Int64.max` if none has one.
-    let firstTimestamp: Int64
+    /// The smallest timestamp with which a segment begins; the distant future if none has one.
+    let firstTimestamp: Timestamp
     /// No record has a larger timestamp.
     let largestTimestamp: Int64
 
@@ -32,7 +32,8 @@ extension TieredSegment {
         SegmentSpan(
             baseOffset: baseOffset, endOffset: endOffset, byteCount: Int64(byteCount),
             oldestTime: latestTime, latestTime: latestTime,
-            firstTimestamp: firstTimestamp > 0 ? firstTimestamp : .max,
+            firstTimestamp: firstTimestamp > 0
+                ? Timestamp(rawValue: firstTimestamp) : .distantFuture,
             largestTimestamp: largestTimestamp)
     }
 }

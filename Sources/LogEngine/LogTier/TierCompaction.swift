@@ -98,42 +98,42 @@ package struct TierCompaction: Sendable {
         guard span.endOffset <= kept else { return false }
         let lag = configuration.minCompactionLagMs
         return !isDirty(span) || lag <= 0
-            || span.latestTime.rawValue <= now.rawValue.subtractingSaturated(lag)
+            || span.latestTime <= now.earlier(byMilliseconds: lag)
     }
 
     /// No compaction is due before this time, as long as pointer and settings stay; it waits for the object store.
     package func dueTime() throws(TierFailure) -> Timestamp {
         let spans = try TierFailure.ofStore { () throws(ObjectStoreError) in try self.spans() }
-        let sum = { (time: Int64, lag: Int64) in time > .max - lag ? Int64.max : time + lag }
         let old = spans.prefix(while: mayCompact)
         let dirty = old.filter(isDirty)
-        let first = dirty.map(\.firstTimestamp).min() ?? .max
-        let overdue = sum(first, configuration.maxCompactionLagMs)
+        let first: Timestamp = dirty.map(\.firstTimestamp).min() ?? .distantFuture
+        let overdue: Timestamp = first.advanced(byMilliseconds: configuration.maxCompactionLagMs)
         let dirtiness = Dirtiness(
             dirtyBytes: dirty.reduce(0) { $0 + Int($1.byteCount) },
             totalBytes: old.reduce(0) { $0 + Int($1.byteCount) },
-            isOverdue: overdue < now.rawValue, threshold: configuration.minCleanableDirtyRatio)
+            isOverdue: overdue < now, threshold: configuration.minCleanableDirtyRatio)
         guard !dirtiness.isDue else { return now }
-        let next = spans.dropFirst(old.count).first?.latestTime.rawValue ?? .max
-        let sweep: Int64 = sum(try unsweptSinceMs() ?? .max, configuration.movedKeysRetentionMs)
+        let next: Timestamp = spans.dropFirst(old.count).first?.latestTime ?? .distantFuture
+        let unswept: Timestamp = try unsweptSince() ?? .distantFuture
+        let sweep: Timestamp = unswept.advanced(byMilliseconds: configuration.movedKeysRetentionMs)
         // A compaction must go through all that was compacted before.
-        if sweep <= now.rawValue, let last = old.last, last.endOffset >= pointer.cleanedTo {
+        if sweep <= now, let last = old.last, last.endOffset >= pointer.cleanedTo {
             return now
         }
-        let time = min(overdue, sum(next, configuration.minCompactionLagMs), sweep)
-        return Timestamp(rawValue: max(time, now.rawValue + 1))
+        let oldEnough: Timestamp = next.advanced(byMilliseconds: configuration.minCompactionLagMs)
+        return max(min(overdue, oldEnough, sweep), now.advanced(byMilliseconds: 1))
     }
 
     /// The time of the first switch whose moved keys no compaction has removed from this parent.
-    private func unsweptSinceMs() throws(TierFailure) -> Int64? {
+    private func unsweptSince() throws(TierFailure) -> Timestamp? {
         guard sweeps, pointer.startOffset < pointer.endOffset,
             let steps = configuration.definition.state.scaling?.steps
         else { return nil }
         let count: Int32 = try TierFailure.ofStore { () throws(ObjectStoreError) in
             try log.manifest(pointer).sweptCount
         }
-        return steps.first { partition < $0.children.lowerBound && count < $0.children.upperBound }?
-            .timeMs
+        return steps.first { partition < $0.children.lowerBound && count < $0.children.upperBound }
+            .map { Timestamp(rawValue: $0.timeMs) }
     }
 
     /// The spans of the compactable segments and at least the next one.

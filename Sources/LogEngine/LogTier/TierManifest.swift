@@ -59,7 +59,7 @@ package struct TierManifest: Sendable, Equatable {
             startOffset: min(max(startOffset, first?.baseOffset ?? endOffset), endOffset),
             endOffset: endOffset, cleanedTo: cleanedTo, lastEpoch: epochs.latest?.epoch ?? .none,
             byteCount: self.byteCount,
-            oldestTime: first?.oldestTime ?? Timestamp(rawValue: .max))
+            oldestTime: first?.oldestTime ?? .distantFuture)
     }
 
     /// The page that lists the segment with `offset`.

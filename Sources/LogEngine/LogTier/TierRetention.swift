@@ -23,8 +23,7 @@ struct TierRetention {
         let (milliseconds, bytes) = configuration.retention
         self.startOffset = startOffset
         self.kept = kept
-        oldest = Timestamp(
-            rawValue: milliseconds < 0 ? .min : now.rawValue.subtractingSaturated(milliseconds))
+        oldest = milliseconds < 0 ? .distantPast : now.earlier(byMilliseconds: milliseconds)
         excess = bytes < 0 ? -1 : byteCount - bytes
     }
 

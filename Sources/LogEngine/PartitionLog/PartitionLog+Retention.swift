@@ -137,7 +137,7 @@ extension PartitionLog {
     package func takeExpiredFiles(now: Timestamp) -> [String] {
         for index in deleted.indices where deleted[index].since > now { deleted[index].since = now }
         let expired = deleted.prefix {
-            now.rawValue - $0.since.rawValue >= configuration.fileDeleteDelayMs
+            now.milliseconds(since: $0.since) >= configuration.fileDeleteDelayMs
         }
         deleted.removeFirst(expired.count)
         for file in expired { file.file.abandon() }

@@ -24,16 +24,13 @@ extension LogView {
         let replaced = firstClosed(holding: replacedEnd)
         expired.last = closed[..<replaced].last
         guard milliseconds >= 0 else { return expired }
+        let oldest: Int64 = now.earlier(byMilliseconds: milliseconds).rawValue
         do throws(Errno) {
             for segment in closed[replaced...] {
-                guard now.rawValue - (try segment.latestTime()) > milliseconds else {
-                    return expired
-                }
+                guard try segment.latestTime() < oldest else { return expired }
                 expired.last = segment
             }
-            if let active, !active.isEmpty,
-                now.rawValue - (try active.latestTime()) > milliseconds
-            {
+            if let active, !active.isEmpty, try active.latestTime() < oldest {
                 expired.logEnd = endOffset
             }
         } catch {

@@ -46,7 +46,7 @@ struct FailoverLosses {
     func sentence(at now: Timestamp) -> String? {
         checkpoint.map { time in
             let age: LengthOfTime = LengthOfTime(
-                seconds: max(0, now.rawValue - time.rawValue) / 1000)
+                seconds: max(0, now.milliseconds(since: time)) / 1000)
             return "what was committed after the checkpoint may be missing; "
                 + "the checkpoint is \(time.iso8601), \(age.words) ago"
         }

@@ -40,7 +40,9 @@ extension MirrorComparison {
             }
             if trustsSizes, limit("retention.bytes") != nil { continue }
             let oldest: Int64 =
-                limit("retention.ms").map { Timestamp.now().rawValue + Self.skewMs - $0 } ?? 0
+                limit("retention.ms").map {
+                    Timestamp.now().earlier(byMilliseconds: $0 - Self.skewMs).rawValue
+                } ?? 0
             lacking += try source.offsets(.atOrAfter(max(0, oldest)), of: names)
                 .filter { $1.offset < later[$0] ?? .zero }.keys
         }

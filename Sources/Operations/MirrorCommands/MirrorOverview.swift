@@ -178,7 +178,7 @@ final class MirrorOverview: Sendable {
                 waiting: state.partitionCount - state.current.count,
                 topicsLeftOut: state.leftOutCount,
                 checkpointAgeMs: state.checkpoint.map {
-                    max(0, Timestamp.now().rawValue - $0.rawValue)
+                    max(0, Timestamp.now().milliseconds(since: $0))
                 })
         }
     }

@@ -12,12 +12,12 @@ package final class CredentialCache: Sendable {
     private struct State {
         var held: Credentials?
         /// Until this time, nobody renews credentials that can be used.
-        var renewal: Timestamp = Timestamp(rawValue: 0)
+        var renewal: Timestamp = .distantPast
         /// Whether the credentials are used beyond their expiry, because there are no better ones.
         var isExtended: Bool = false
 
         func usable(at now: Timestamp) -> Credentials? {
-            isExtended || now.rawValue < held?.expiry?.rawValue ?? .max ? held : nil
+            isExtended || now < held?.expiry ?? .distantFuture ? held : nil
         }
     }
 
@@ -34,7 +34,7 @@ package final class CredentialCache: Sendable {
     ///
     /// It may ask a server for them.
     package func current(at now: Timestamp = .now()) throws(CloudError) -> Credentials {
-        let next: Timestamp = Timestamp(rawValue: now.rawValue + Self.pauseMs)
+        let next: Timestamp = now.advanced(byMilliseconds: Self.pauseMs)
         let usable = state.withLock { state -> Credentials? in
             if now < state.renewal, let usable = state.usable(at: now) { return usable }
             state.renewal = next
@@ -43,12 +43,12 @@ package final class CredentialCache: Sendable {
         if let usable { return usable }
         do throws(CloudError) {
             let fresh = try source.fetch(at: now)
-            let end: Int64 = fresh.expiry?.rawValue ?? .max
+            let end: Timestamp = fresh.expiry ?? .distantFuture
             state.withLock {
                 $0 = State(
                     held: fresh,
-                    renewal: max(next, Timestamp(rawValue: end - Self.renewalMarginMs)),
-                    isExtended: end <= now.rawValue && source.extendsKeys(after: nil))
+                    renewal: max(next, end.earlier(byMilliseconds: Self.renewalMarginMs)),
+                    isExtended: end <= now && source.extendsKeys(after: nil))
             }
             return fresh
         } catch {
@@ -68,6 +68,6 @@ package final class CredentialCache: Sendable {
 
     /// Has the next request ask for new keys, but keeps these for the case that there are none.
     package func doubt() {
-        state.withLock { $0.renewal = Timestamp(rawValue: 0) }
+        state.withLock { $0.renewal = .distantPast }
     }
 }

@@ -32,11 +32,10 @@ final class DerivingContext: Sendable {
     var isShortOfMemory: Bool { memory.byteCount > ledger.ceiling / 8 }
 
     /// The wall clock, to the millisecond; ``BrokerCore/wallTime`` is as old as the last round, which a pause can delay.
-    func wallTimeMs(on broker: BrokerCore) -> Int64 {
+    func wallTime(on broker: BrokerCore) -> Timestamp {
         round.withLock { $0 }.map {
-            $0.wallTime.rawValue + broker.clock().milliseconds(since: $0.now)
-        }
-            ?? broker.wallTime.rawValue
+            $0.wallTime.advanced(byMilliseconds: broker.clock().milliseconds(since: $0.now))
+        } ?? broker.wallTime
     }
 
     /// Does the controller's periodic work.

@@ -97,7 +97,7 @@ struct CopyLags: Sendable {
         page.begin(Self.lagSeconds)
         for copy in led where checkpoints != nil {
             if let checkpoint = copy.entry?.time {
-                page.sample(copy.name, value: max(0, time.rawValue - checkpoint.rawValue) / 1000)
+                page.sample(copy.name, value: max(0, time.milliseconds(since: checkpoint)) / 1000)
             } else {
                 page.sample(copy.name, number: .infinity)
             }
@@ -129,7 +129,7 @@ struct CopyLags: Sendable {
     /// A first copy may take hours, so one without a checkpoint is stale only if nothing arrives.
     private func isStale(_ copy: Copy, at now: Instant, _ time: Timestamp) -> Bool {
         copy.led.contains { key in
-            let ageMs: Int64? = copy.entry?.time.map { time.rawValue - $0.rawValue }
+            let ageMs: Int64? = copy.entry?.time.map { time.milliseconds(since: $0) }
             return ageMs ?? now.milliseconds(since: partitions[key]?.fedAt ?? now) >= Self.maxAgeMs
         }
     }

@@ -105,8 +105,8 @@ struct GapCheck {
     private func age(ofRecordsAfter open: [ProducerDescription], now: Timestamp) throws(ClientError)
         -> Int64
     {
-        guard let oldest = open.map(\.lastTimestamp.rawValue).min() else { return .max }
-        var times: [Int64] = [oldest]
+        guard let oldest = open.map(\.lastTimestamp).min() else { return .max }
+        var times: [Timestamp] = [oldest]
         var request: ReadRequest = ReadRequest()
         request.maxBytes = Self.pageBytes
         // Before the source's start lie the markers that the copy has made up.
@@ -114,13 +114,13 @@ struct GapCheck {
             start, copy.status.startOffset, copy.status.lastStableOffset.advanced(by: -1))
         do throws(Errno) {
             try copy.replica.read(at: first, request).slice?.forEachHeader { header, _ in
-                if header.isControl { times.append(header.maxTimestamp) }
+                if header.isControl { times.append(Timestamp(rawValue: header.maxTimestamp)) }
                 return true
             }
         } catch {
             throw copy.refusal(.kafkaStorageError, "The copy cannot be read: \(error).")
         }
-        return times.map { now.rawValue.subtractingSaturated($0) }.filter { $0 >= 0 }.min() ?? .max
+        return times.map { now.milliseconds(since: $0) }.filter { $0 >= 0 }.min() ?? .max
     }
 
     /// Whether the source has no copied batch left of one of these transactions.

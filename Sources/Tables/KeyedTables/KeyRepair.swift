@@ -212,7 +212,8 @@ package final class KeyRepair {
         }
         // A copy in another partition needs a later timestamp, or it could lose against a tombstone with the same one.
         let isMoved: Bool = copy.partition != newest.partition
-        copy.timeMs = max(newest.timeMs + (isMoved ? 1 : 0), earliestMs + 1)
+        let time: Timestamp = Timestamp(rawValue: newest.timeMs)
+        copy.timeMs = max(time.advanced(byMilliseconds: isMoved ? 1 : 0).rawValue, earliestMs + 1)
         guard copy.value == nil else { return old.map(tombstone) + [copy] }
         // The key is deleted, and the tombstone in the delete's partition must stay newer than the records in other partitions.
         return old.map { record in

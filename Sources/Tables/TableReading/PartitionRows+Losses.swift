@@ -43,10 +43,9 @@ extension PartitionRows {
         // The tier keeps no record of its purges, so the age of the next record decides.
         if own.cleanedInTier > seen {
             try fetched.read(start..<Offset(rawValue: .max), reserving: table.memory) { place, _ in
-                hasMissed =
-                    hasMissed
-                    || table.source.wallTime.rawValue - place.timestamp
-                        > configuration.deleteRetentionMs
+                let time: Timestamp = Timestamp(rawValue: place.timestamp)
+                let ageMs: Int64 = table.source.wallTime.milliseconds(since: time)
+                hasMissed = hasMissed || ageMs > configuration.deleteRetentionMs
                 return false
             }
         }

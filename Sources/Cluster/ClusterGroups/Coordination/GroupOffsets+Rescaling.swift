@@ -51,8 +51,8 @@ extension GroupOffsets {
             old.isOf(topic: commit.committed.topicID), old.offset >= 0
         else {
             // A consumer that was reading at the switch polls again within five minutes by default.
-            return step.ends[Int(index)] > 0 && now.rawValue < step.timeMs + 300_000
-                ? step.timeMs : nil
+            let ageMs: Int64 = now.milliseconds(since: Timestamp(rawValue: step.timeMs))
+            return step.ends[Int(index)] > 0 && ageMs < 300_000 ? step.timeMs : nil
         }
         guard old.offset < min(commit.committed.offset, step.ends[Int(index)]) else { return nil }
         let isFirst: Bool =

@@ -125,6 +125,6 @@ extension OffsetsPartition.State {
     ) -> Bool {
         if let expiry = committed.expireTimestamp { return now >= expiry }
         let since = max(committed.commitTimestamp, group?.emptySince ?? committed.commitTimestamp)
-        return now.rawValue &- since.rawValue >= retentionMs
+        return now.milliseconds(since: since) >= retentionMs
     }
 }

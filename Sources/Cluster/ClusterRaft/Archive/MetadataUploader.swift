@@ -21,7 +21,7 @@ package final class MetadataUploader: Sendable {
         var objectsSinceSnapshot: Int = 0
         /// The end of the newest snapshot, until the objects before it are deleted.
         var prunableEnd: Offset?
-        var nextUpkeep: Instant = Instant(nanoseconds: .min)
+        var nextUpkeep: Instant = .distantPast
         weak var quorum: RaftQuorum?
     }
 

@@ -67,7 +67,7 @@ extension Replica {
         state.withLock { $0.wal?.evictable = (end, end) }
         _ = applyRetention(now: now)
         // The replica has no reader yet who could need the files.
-        if let disk = files?.disk { removeExpiredFiles(now: Timestamp(rawValue: .max), from: disk) }
+        if let disk = files?.disk { removeExpiredFiles(now: .distantFuture, from: disk) }
         return state.withLock { state in
             !state.isOnline
                 || state.log?.view().closed.first?.endOffset ?? Offset(rawValue: .max) > end

@@ -105,8 +105,7 @@ package enum OffsetCommit: Api {
             committed.metadata = asked.committedMetadata ?? ""
             committed.topicID = row.topicID
             if request.retentionTimeMs >= 0 {
-                committed.expireTimestamp = Timestamp(
-                    rawValue: now.rawValue &+ request.retentionTimeMs)
+                committed.expireTimestamp = now.advanced(byMilliseconds: request.retentionTimeMs)
             }
             return (row.place, committed)
         }

@@ -179,7 +179,8 @@ extension ShareOffsetReset {
         case .latest: return nil
         case .earliest: return try replica.offset(for: .earliest)?.offset
         case .byDuration(let milliseconds):
-            let time = Timestamp(rawValue: max(loop.wallTime.rawValue - milliseconds, 0))
+            let time: Timestamp = max(
+                loop.wallTime.earlier(byMilliseconds: milliseconds), Timestamp(rawValue: 0))
             return try replica.offset(
                 for: .timestamp(time), expandingTo: loop.memory.maxExpandedBytes,
                 taking: { loop.memory.expand(to: $0) })?.offset

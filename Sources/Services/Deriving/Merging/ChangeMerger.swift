@@ -193,7 +193,7 @@ final class ChangeMerger {
         let needsOldRows: Bool = rule.needsOldRows || page.log.expectsExpiry
         let changeTime: ChangeTime? =
             rule.table.expiresRows
-            ? ChangeTime(milliseconds: context.wallTimeMs(on: runner.broker)) : nil
+            ? ChangeTime(milliseconds: context.wallTime(on: runner.broker).rawValue) : nil
         if !needsOldRows { merged.rows = nil }
         var lacksSchema: Bool = false
         let next: Offset = try page.read { record, header, offset in

@@ -76,7 +76,7 @@ final class ExpiryScan {
         if let postponed, postponed.changed <= limit {
             (next, changed, self.postponed) = (postponed.offset, .distantPast, nil)
         }
-        let now: Timestamp = Timestamp(rawValue: context.wallTimeMs(on: runner.broker))
+        let now: Timestamp = context.wallTime(on: runner.broker)
         // A clock that is set back can put that row into the future.
         guard changed <= limit || Self.isSkewed(changed, at: now), next < log.committedEnd
         else { return nil }

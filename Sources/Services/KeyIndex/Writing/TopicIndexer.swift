@@ -153,7 +153,8 @@ final class TopicIndexer {
         guard entry.isTombstone, entry.offset < cleanedInTier[entry.partition] ?? .zero,
             let replica = broker.replica(of: topic, entry.partition)
         else { return false }
-        return entry.timestamp < broker.wallTime.rawValue - replica.configuration.deleteRetentionMs
+        return broker.wallTime.milliseconds(since: Timestamp(rawValue: entry.timestamp))
+            > replica.configuration.deleteRetentionMs
     }
 
     private func commit(_ changes: IndexChanges) throws(KeyValueStoreError) {

@@ -102,7 +102,7 @@ extension TableMetadata {
     /// Why a purge is not finished that was due at `now`; without a known cause it gets an hour.
     func purgeWarning(at now: Timestamp) -> String? {
         guard let due = purges.map(\.due).min(), due <= now else { return nil }
-        let isLate: Bool = now.rawValue - due.rawValue > 3_600_000
+        let isLate: Bool = now.milliseconds(since: due) > 3_600_000
         return keeperOfSnapshots
             ?? (isLate
                 ? "earlier snapshots still have the erased rows that were due at \(due.iso8601)"

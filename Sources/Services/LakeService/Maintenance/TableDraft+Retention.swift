@@ -17,7 +17,7 @@ extension TableDraft {
     ) async throws -> Outcome {
         let retention: Int64 = led.settings.retentionMs
         guard retention >= 0, retention < now.rawValue else { return Outcome() }
-        let limit = Timestamp(rawValue: now.rawValue - retention)
+        let limit: Timestamp = now.earlier(byMilliseconds: retention)
         var change = TableChange()
         for member in members where !self[member].isUpsert {
             let old = try folder(of: member).files(

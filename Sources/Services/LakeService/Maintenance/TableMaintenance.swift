@@ -127,7 +127,7 @@ struct TableMaintenance: Sendable {
     private var trustedTime: Timestamp { lake.trustedTime.withLock { $0 } }
 
     private func time(before milliseconds: Int64) -> Timestamp {
-        Timestamp(rawValue: trustedTime.rawValue - milliseconds)
+        trustedTime.earlier(byMilliseconds: milliseconds)
     }
 
     /// Makes at most one commit for a job, and returns whether the job may have more to do.

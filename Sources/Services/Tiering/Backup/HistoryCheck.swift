@@ -67,9 +67,9 @@ final class HistoryCheck: Sendable {
     /// The first two passes come soon after the start, so that a controller that often restarts sweeps too. Further passes
     /// come between the hourly ones if the settings let objects go after less than an hour.
     var sweeps: [PeriodicTask] {
-        let (minute, century): (Int64, Int64) = (60_000, 36_500 * OrphanSweep.graceMs)
+        let (minute, never): (Int64, Int64) = (60_000, .max)
         let delayMs: Int64 = min(jobs.configuration.segmentDelayMs, jobs.configuration.walDelayMs)
-        let full: [PeriodicTask] = [(OrphanSweep.intervalMs, 15 * minute), (century, 5 * minute)]
+        let full: [PeriodicTask] = [(OrphanSweep.intervalMs, 15 * minute), (never, 5 * minute)]
             .map {
                 PeriodicTask(everyMs: $0, first: $1) { [self] in
                     sweep(at: $0.trustedTime, isFull: true)

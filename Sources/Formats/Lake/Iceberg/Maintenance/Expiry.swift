@@ -63,7 +63,7 @@ extension TableFolder {
     ///
     /// The expiry must have been committed. It returns whether it has changed `table`.
     @discardableResult package func deleteExpired(
-        _ table: inout TableMetadata, dueAt now: Timestamp = Timestamp(rawValue: .max)
+        _ table: inout TableMetadata, dueAt now: Timestamp = .distantFuture
     ) throws(TableError) -> Bool {
         let lists = table.expiredLists.prefix { $0.due <= now }
         guard !lists.isEmpty, !table.sharesFiles else { return false }
@@ -93,7 +93,7 @@ extension TableFolder {
         var list = AvroFileWriter(schema: "string", marker: id)
         for object in objects { list.append(.string(object)) }
         try write(name, list.finish())
-        rest.expiredLists.append((name, Timestamp(rawValue: now.rawValue + Expiry.graceMs)))
+        rest.expiredLists.append((name, now.advanced(byMilliseconds: Expiry.graceMs)))
         let used = Set(rest.snapshots.map(\.schemaId) + [rest.schemaId])
         rest.schemas.removeAll { !used.contains($0["schema-id"]?.smallInteger) }
         table = rest

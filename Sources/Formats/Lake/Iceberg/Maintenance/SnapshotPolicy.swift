@@ -13,11 +13,9 @@ struct SnapshotPolicy {
     private static let maxSlackMs: Int64 = 300_000
     /// Iceberg's default of five days.
     private static let defaultAgeMs: Int64 = 432_000_000
-    /// A time or an age that never comes, and that does not overflow in sums.
-    private static let never: Int64 = 1 << 60
 
     /// By the ids of snapshots.
-    private var deadlines: [Int64: Int64] = [:]
+    private var deadlines: [Int64: Timestamp] = [:]
     private let slackMs: Int64
 
     /// Applies the table's policy, except that `main` keeps no earlier snapshot with a sequence number below `first`.
@@ -26,36 +24,36 @@ struct SnapshotPolicy {
         func setting(_ name: String, _ own: [String: Int64]) -> Int64? {
             let value: Int64? =
                 own[name] ?? table.properties["history.expire." + name].map { Int64($0) ?? -1 }
-            return value.map { 0..<Self.never ~= $0 ? $0 : Self.never }
+            return value.map { $0 < 0 ? .max : $0 }
         }
         let ageName: String = "max-snapshot-age-ms"
-        func keep(_ line: [Snapshot], by own: [String: Int64], _ deadline: (_ depth: Int) -> Int64)
-            -> [Int64]
-        {
+        func keep(
+            _ line: [Snapshot], by own: [String: Int64], _ deadline: (_ depth: Int) -> Timestamp
+        ) -> [Timestamp] {
             let minCount: Int64 = max(1, setting("min-snapshots-to-keep", own) ?? 1)
-            return line.indices.map { $0 < minCount ? Self.never : deadline($0) }
+            return line.indices.map { $0 < minCount ? .distantFuture : deadline($0) }
         }
         let ownersAge: Int64? = setting(ageName, table.mainSettings)
-        let mainAge: Int64 = ownersAge ?? min(retention, Self.never)
+        let mainAge: Int64 = ownersAge ?? retention
         slackMs = min(Self.maxSlackMs, mainAge / 8)
 
         let main: [Snapshot] = table.ancestors(from: table.currentSnapshotId)
         let isTooLong: Bool = ownersAge == nil && main.count >= table.snapshotLimit
         let maxDepth: Int = isTooLong ? table.snapshotLimit * 9 / 10 : .max
-        let times: [Int64] = keep(main, by: table.mainSettings) {
-            $0 < maxDepth ? main[$0 - 1].time.rawValue + mainAge : -Self.maxSlackMs
+        let times: [Timestamp] = keep(main, by: table.mainSettings) {
+            $0 < maxDepth ? main[$0 - 1].time.advanced(byMilliseconds: mainAge) : .distantPast
         }
         for (snapshot, time) in zip(main, times) {
             let isForced: Bool = snapshot.sequenceNumber < first && snapshot.id != main[0].id
-            deadlines[snapshot.id] = isForced ? -Self.maxSlackMs : time
+            deadlines[snapshot.id] = isForced ? .distantPast : time
         }
         for reference in table.references {
-            deadlines[reference.snapshotId] = Self.never
+            deadlines[reference.snapshotId] = .distantFuture
             guard reference.isBranch else { continue }
             let line: [Snapshot] = table.ancestors(from: reference.snapshotId)
             let age: Int64 = setting(ageName, reference.settings) ?? Self.defaultAgeMs
-            let times: [Int64] = keep(line, by: reference.settings) {
-                line[$0 - 1].time.rawValue + age
+            let times: [Timestamp] = keep(line, by: reference.settings) {
+                line[$0 - 1].time.advanced(byMilliseconds: age)
             }
             for (snapshot, time) in zip(line, times) {
                 deadlines[snapshot.id] = max(time, deadlines[snapshot.id] ?? time)
@@ -66,17 +64,20 @@ struct SnapshotPolicy {
             let age: Int64 = setting(ageName, [:]) ?? Self.defaultAgeMs
             let isForced: Bool =
                 snapshot.sequenceNumber < first && snapshot.summary["wap.id"] == nil
-            deadlines[snapshot.id] = isForced ? -Self.maxSlackMs : snapshot.time.rawValue + age
+            deadlines[snapshot.id] =
+                isForced ? .distantPast : snapshot.time.advanced(byMilliseconds: age)
         }
     }
 
     /// When the next snapshots are due to expire; nil for never.
     var due: Timestamp? {
-        deadlines.values.min().flatMap { $0 < Self.never ? Timestamp(rawValue: $0 + slackMs) : nil }
+        deadlines.values.min().flatMap {
+            $0 < .distantFuture ? $0.advanced(byMilliseconds: slackMs) : nil
+        }
     }
 
     func mayExpire(_ snapshot: Snapshot, at now: Timestamp) -> Bool {
-        deadlines[snapshot.id] ?? Self.never <= now.rawValue
+        deadlines[snapshot.id] ?? .distantFuture <= now
     }
 }
 
@@ -94,10 +95,10 @@ extension TableMetadata {
         guard
             let age = reference.settings[name]
                 ?? properties["history.expire." + name].flatMap({ Int64($0) }),
-            1..<1 << 60 ~= age,
+            1..<Int64.max ~= age,
             let snapshot = snapshots.last(where: { $0.id == reference.snapshotId })
         else { return nil }
-        return Timestamp(rawValue: snapshot.time.rawValue + age)
+        return snapshot.time.advanced(byMilliseconds: age)
     }
 
     /// A warning for the operator if the table's own policy prevents expiry or keeps too many snapshots; otherwise nil.
