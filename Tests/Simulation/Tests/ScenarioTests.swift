@@ -45,12 +45,15 @@ struct ScenarioTests {
 
     @Test func `A row expires unless it has changed`() throws {
         var expiryCount = 0
+        var idleExpiryCount = 0
         for seed: UInt64 in [10, 14, 18, 22, 26, 30] {
             let world = try DerivedWorld(seed: seed)
             try world.run(steps: 16)
             expiryCount += world.eventCounts["expiries", default: 0]
+            idleExpiryCount += world.eventCounts["idle expiries", default: 0]
         }
         #expect(expiryCount > 0)
+        #expect(idleExpiryCount > 0)
     }
 
     /// In these seeds a broker misses that a rescaling was cancelled and begun again, and still leads an earlier child (989) or

@@ -206,7 +206,7 @@ package final class DerivedWorld: SeededWorld {
         if expires, !expiresAll { try endExpiry() }
         try world.pass(300)
         for writer in writers { writer.stop() }
-        if expiresAll { try waitForExpiry() }
+        if expiresAll { try waitForExpiry(in: Self.name) }
         let (table, logs) = try restingLogs(of: Self.name)
         let rows: [Rows] = zip(Int32(0)..., logs).map { partition, log in
             log.byKey.filter { table.keyFilter(of: partition)?.has(Array($0.key.utf8)) != false }
@@ -224,6 +224,7 @@ package final class DerivedWorld: SeededWorld {
             wasPartitioned: isPartitioned
         ) { KeyPartitioner.murmur2.partition(of: $0, count: rows.count) }
         try world.diskless?.settle(world)
+        if expiresAll { try expireRowOfIdleTable() }
     }
 
     /// Keeps the rows that are left, so that the model has some to compare.
@@ -238,14 +239,43 @@ package final class DerivedWorld: SeededWorld {
         }
     }
 
-    private func waitForExpiry() throws {
-        try world.wait("some rows never expire", breaking: "MG3") {
+    /// Lets a row expire in a table that has fallen asleep, and whose other partitions on the same broker are empty.
+    ///
+    /// The first table hardly gets there: its two partitions have different leaders, and its rows expire before it sleeps.
+    private func expireRowOfIdleTable() throws {
+        let name: String = "idle"
+        let count: Int = 3 * world.nodes.count
+        let new: NewTopic = NewTopic(
+            name: name, partitionCount: Int32(count), replicationFactor: 3,
+            configs: [("strom.merge", "last"), (TopicSettings.expiryName, "4000")])
+        try world.wait("the idle table is not made") {
+            try world.create(new)
+            return leaders(of: name).count == count
+        }
+        guard let image = world.newestImage else { throw Breach("MG3", "no node has an image") }
+        let keys: HashedKeys = HashedKeys(partitionCount: count) { count }
+        let writer: SimulatedKeyWriter = SimulatedKeyWriter(
+            of: SharedTopic(name + MergeInput.suffix, in: image, minInsyncReplicas: 1),
+            coordinators: SharedTopic(TopicName.transactionState, in: image, minInsyncReplicas: 1),
+            hashed: keys, on: world.stage)
+        writers.append(writer)
+        writer.begin()
+        try world.wait("the idle table gets no row") {
+            keys.acknowledged.values.contains { $0 != nil }
+        }
+        writer.stop()
+        try waitForExpiry(in: name)
+        let inputs: [NewestRecords] = try restingLogs(of: name + MergeInput.suffix).1
+        counts["idle expiries"] = inputs.flatMap(\.all).count { $0.record.expiredOffset != nil }
+    }
+
+    private func waitForExpiry(in name: String) throws {
+        try world.wait("some rows of \(name) never expire", breaking: "MG3") {
             let ends = { self.leaders(of: $0).map(\.status.endOffset) }
-            let logs: [NewestRecords] = leaders(of: Self.name).compactMap {
-                try? NewestRecords(of: $0)
-            }
-            return writers.allSatisfy(\.isDone) && logs.count == 2
-                && ends(Self.name) == ends(Self.name + MergeInput.suffix)
+            let logs: [NewestRecords] = leaders(of: name).compactMap { try? NewestRecords(of: $0) }
+            return writers.allSatisfy(\.isDone)
+                && logs.count == world.newestImage?.topics[name]?.partitions.count
+                && ends(name) == ends(name + MergeInput.suffix)
                 && logs.allSatisfy { $0.byKey.values.allSatisfy { $0.value == nil } }
         }
     }
