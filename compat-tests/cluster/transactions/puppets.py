@@ -55,11 +55,12 @@ class Puppet:
         self.process.stdin.close()
 
 
-def install_librdkafka(folder: Path, python: str, requirement: str) -> list[str]:
+def install_librdkafka(folder: Path, python: str, version: str) -> list[str]:
     """Installs another wheel of confluent-kafka with a Python that fits it, and returns the command of its producer."""
     conda.create(folder, f"python={python}", "pip")
     program: str = str(folder / "bin/python")
-    subprocess.run([program, "-m", "pip", "install", "--quiet", "--only-binary", ":all:", requirement], check=True)
+    wheel: list[str] = ["--only-binary", ":all:", f"confluent-kafka=={version}"]
+    subprocess.run([program, "-m", "pip", "install", "--quiet", *wheel], check=True)
     return [program, str(HERE / "puppet.py")]
 
 

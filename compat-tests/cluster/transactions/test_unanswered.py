@@ -4,6 +4,7 @@ If the producer goes on, it sends them again, and they must count once. If it ab
 to the next records, in the same epoch. The broker must not take those for repeats.
 """
 
+import functools
 import itertools
 import signal
 from collections.abc import Callable, Iterator, Sequence
@@ -19,6 +20,8 @@ from .puppets import Puppet
 from .taps import Tap, TappedCluster
 
 NUMBERS: Iterator[int] = itertools.count()
+#: Other versions of confluent-kafka, and a Python for their wheels. 1.4.0 is the first with transactions.
+PYTHONS: dict[str, str] = {"1.4.0": "3.8", "1.7.0": "3.8", "2.17.0": "3.13"}
 
 
 class Change(NamedTuple):
@@ -74,6 +77,22 @@ class Story:
         until(lambda: self.tap.refusals, "the producer has noticed the break", PATIENCE)
         return ["answered", *values], first
 
+    def reuse_sequences(self, unanswered: Sequence[int], following: Sequence[int]) -> list[str]:
+        """Aborts while batches wait for their retry, and sends those of the next transaction. Returns their values."""
+        _, lost = self.lose_answers(unanswered)
+        self.producer.do("abort")
+        self.cluster.await_completion(self.topic)
+        self.change.happen(self.cluster, self.topic)
+        self.tap.open()
+        tap: Tap = self.cluster.taps[self.change.last_leader]
+        tap.hold_requests("Produce")
+        self.producer.do("begin")
+        values: list[str] = self.send(tap, "following", following)
+        first: wire.Batch = batches(tap)[0]
+        assert (first.epoch, first.sequence) == (lost.epoch, lost.sequence), "this client does not reuse sequences"
+        tap.release()
+        return values
+
     def commit_or_repeat(self, values: list[str]) -> list[str]:
         """Commits the open transaction, or aborts it and commits another one. Returns the committed values."""
         self.producer.tell("commit")
@@ -101,17 +120,23 @@ def cluster() -> Iterator[TappedCluster]:
 
 
 @pytest.fixture(scope="module")
-def command(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactory) -> list[str]:
-    """The command of the producer that the parameter names."""
-    folder = tmp_path_factory.mktemp(request.param)
-    match request.param:
-        case "oldest":
-            return puppets.install_librdkafka(folder, "3.8", "confluent-kafka==1.4.0")
-        case "newest":
-            return puppets.install_librdkafka(folder, "3.13", "confluent-kafka==2.17.0")
-        case "java":
-            return puppets.install_java(folder)
-    return puppets.LIBRDKAFKA
+def installed(tmp_path_factory: pytest.TempPathFactory) -> Callable[[str], list[str]]:
+    """Returns the command of a producer by its name, and installs each only once."""
+
+    @functools.cache
+    def install(name: str) -> list[str]:
+        if name == "java":
+            return puppets.install_java(tmp_path_factory.mktemp(name))
+        if name in PYTHONS:
+            return puppets.install_librdkafka(tmp_path_factory.mktemp("client"), PYTHONS[name], name)
+        return puppets.LIBRDKAFKA
+
+    return install
+
+
+@pytest.fixture
+def command(installed: Callable[[str], list[str]], client: str) -> list[str]:
+    return installed(client)
 
 
 @pytest.fixture
@@ -123,7 +148,8 @@ def story(cluster: TappedCluster, command: list[str], change: str) -> Iterator[S
         yield Story(cluster, producer, topic, CHANGES[change])
 
 
-LIBRDKAFKAS = ["usual", *(pytest.param(name, marks=pytest.mark.long) for name in ("oldest", "newest"))]
+LIBRDKAFKAS = ["usual", *(pytest.param(name, marks=pytest.mark.long) for name in ("1.7.0", "2.17.0"))]
+OLDEST = pytest.param("1.4.0", marks=pytest.mark.long)
 JAVA = pytest.param("java", marks=pytest.mark.long)
 
 
@@ -135,28 +161,28 @@ def is_quick(change: str, shape: str = "same_length") -> bool:
 @pytest.mark.parametrize(("change", "shape"), [
     pytest.param(change, shape, marks=[] if is_quick(change, shape) else pytest.mark.release)
     for change in CHANGES for shape in SHAPES])
-@pytest.mark.parametrize("command", LIBRDKAFKAS, indirect=True)
+@pytest.mark.parametrize("client", LIBRDKAFKAS)
 def test_reused_sequences(story: Story, shape: str) -> None:
     """The transaction after the abort is whole, or it fails so that the same producer can abort it and commit another."""
-    unanswered, following = SHAPES[shape]
-    _, lost = story.lose_answers(unanswered)
-    story.producer.do("abort")
-    story.cluster.await_completion(story.topic)
-    story.change.happen(story.cluster, story.topic)
-    story.tap.open()
-    tap: Tap = story.cluster.taps[story.change.last_leader]
-    tap.hold_requests("Produce")
-    story.producer.do("begin")
-    values: list[str] = story.send(tap, "following", following)
-    first: wire.Batch = batches(tap)[0]
-    assert (first.epoch, first.sequence) == (lost.epoch, lost.sequence), "this client no longer reuses sequences"
-    tap.release()
-    expected: list[str] = story.commit_or_repeat(values)
+    expected: list[str] = story.commit_or_repeat(story.reuse_sequences(*SHAPES[shape]))
     assert story.committed() == expected
 
 
+@pytest.mark.parametrize("shape", SHAPES)
+@pytest.mark.parametrize("change", ["same_leader", "new_leader", "crash"])
+@pytest.mark.parametrize("client", [OLDEST])
+def test_reused_sequences_without_a_new_epoch(story: Story, command: list[str], shape: str) -> None:
+    """Before 1.7.0, librdkafka does not raise its epoch when it aborts, so it may need a successor. It loses nothing."""
+    story.reuse_sequences(*SHAPES[shape])
+    story.producer.tell("commit")
+    assert story.producer.answer() != "done"
+    with Puppet(command, story.cluster.tapped_bootstrap, story.topic) as successor:
+        successor.do("begin", "send repeated", "commit")
+    assert story.committed() == ["repeated"]
+
+
 @pytest.mark.parametrize("change", CHANGES)
-@pytest.mark.parametrize("command", [JAVA], indirect=True)
+@pytest.mark.parametrize("client", [JAVA])
 def test_abort_that_waits_for_the_retry(story: Story) -> None:
     """Java's producer sends the batches again before it aborts, so its next transaction has no reason to fail."""
     story.lose_answers([1, 1])
@@ -170,7 +196,7 @@ def test_abort_that_waits_for_the_retry(story: Story) -> None:
 
 @pytest.mark.parametrize("change", [
     pytest.param(change, marks=[] if is_quick(change) else pytest.mark.release) for change in CHANGES])
-@pytest.mark.parametrize("command", [*LIBRDKAFKAS, JAVA], indirect=True)
+@pytest.mark.parametrize("client", [*LIBRDKAFKAS, OLDEST, JAVA])
 def test_true_retries(story: Story) -> None:
     """Batches that are sent again within their transaction succeed, and count once."""
     story.producer.do("begin", "send earlier", "commit")
