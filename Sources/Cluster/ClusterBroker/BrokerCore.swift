@@ -31,6 +31,8 @@ package final class BrokerCore: Sendable {
     package let memory: MemoryLedger
     /// Rewrites the batches that consumers fetch, if they have moved keys or end without a record.
     package let filteringQueue: WorkQueue
+    /// Matches large patterns of consumers against the topics.
+    let patternQueue: WorkQueue
     let storage: NodeStorage
     package let services: [any Service]
     let coordinators: Coordinators
@@ -62,6 +64,8 @@ package final class BrokerCore: Sendable {
         self.publisher = publisher
         replicas = resources.replicas
         memory = resources.memory
+        patternQueue = WorkQueue(
+            name: "strom-patterns", .background(threads: 1), execution: resources.execution)
         filteringQueue = WorkQueue(
             name: "strom-filter", .background(threads: 2), execution: resources.execution)
         storage = resources.storage

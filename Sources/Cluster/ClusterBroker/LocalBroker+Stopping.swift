@@ -88,6 +88,7 @@ extension LocalBroker {
         endBackgroundWork()
         for service in services.reversed() { service.stop() }
         core.filteringQueue.stop(waitingMs: 1000)
+        core.patternQueue.stop(waitingMs: 1000)
         core.fetchers.stop()
         syncs.stop()
         quorum.uploader?.stop()

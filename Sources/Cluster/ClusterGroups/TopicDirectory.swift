@@ -10,7 +10,7 @@ package struct TopicDirectory: Sendable {
     /// The name of the topic with this id.
     package let name: @Sendable (_ id: Uuid) -> String?
     /// The topics whose whole name a regular expression matches; nil if it is none.
-    package let matching: @Sendable (_ regex: String) -> Set<String>?
+    package let matching: @Sendable (_ regex: String) throws(SearchInProgress) -> Set<String>?
     /// Those by which ``matching`` leaves topics out; nil if it gives all.
     let permissions: Permissions?
 
@@ -33,7 +33,7 @@ package struct TopicDirectory: Sendable {
         version: Int64? = nil, permissions: Permissions? = nil,
         topic: @escaping @Sendable (String) -> (id: Uuid, partitionCount: Int32)?,
         name: @escaping @Sendable (Uuid) -> String?,
-        matching: @escaping @Sendable (String) -> Set<String>?
+        matching: @escaping @Sendable (String) throws(SearchInProgress) -> Set<String>?
     ) {
         self.version = version
         self.permissions = permissions

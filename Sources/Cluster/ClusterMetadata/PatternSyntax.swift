@@ -7,11 +7,18 @@ struct PatternSyntax {
     private var position = 0
     private var output = String.UnicodeScalarView()
     private var groupNames: Set<String> = []
+    private var unicodeClassCount: Int = 0
 
-    /// The pattern for RE2; nil if RE2/J refuses it.
+    /// The length of `:^xdigit:]`; a search beyond it for each `[:` would take quadratic time.
+    private static let maxClassNameLength: Int = 10
+    /// RE2 takes up to 0.7 ms to read a class such as `\pL`.
+    private static let maxUnicodeClasses: Int = 100
+
+    /// The pattern for RE2; nil if RE2/J refuses it, or if it has too many Unicode classes.
     static func translated(_ pattern: String) -> String? {
         var syntax = PatternSyntax(source: Array(pattern.unicodeScalars))
-        return syntax.translate() ? String(syntax.output) : nil
+        guard syntax.translate(), syntax.unicodeClassCount <= maxUnicodeClasses else { return nil }
+        return String(syntax.output)
     }
 
     private init(source: [Unicode.Scalar]) {
@@ -46,6 +53,7 @@ struct PatternSyntax {
     /// A letter outside ASCII needs no backslash, and RE2 accepts none.
     private mutating func copyEscape() {
         let escaped = next()
+        if escaped == "p" || escaped == "P" { unicodeClassCount += 1 }
         if escaped?.isASCII ?? true { output.append("\\") }
         if let escaped { output.append(escaped) }
     }
@@ -73,7 +81,8 @@ struct PatternSyntax {
             case "\\": copyEscape()
             case "[" where peek() == ":":
                 output.append("[")
-                copy(to: end(of: ":]", from: position + 1) ?? position)
+                let limit: Int = position + Self.maxClassNameLength
+                copy(to: end(of: ":]", from: position + 1, before: limit) ?? position)
             default:
                 output.append(scalar)
                 if scalar == "]" { return }
@@ -103,10 +112,10 @@ struct PatternSyntax {
         source[min(position, source.count)...].starts(with: text.unicodeScalars)
     }
 
-    /// The position behind the next `mark`.
-    private func end(of mark: String, from start: Int) -> Int? {
+    /// The position behind the next `mark` that ends by `limit`.
+    private func end(of mark: String, from start: Int, before limit: Int = .max) -> Int? {
         let mark = Array(mark.unicodeScalars)
-        return (start..<max(start, source.count - mark.count + 1))
+        return (start..<max(start, min(limit, source.count) - mark.count + 1))
             .first { source[$0..<$0 + mark.count].elementsEqual(mark) }
             .map { $0 + mark.count }
     }

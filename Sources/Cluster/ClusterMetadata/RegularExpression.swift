@@ -3,7 +3,7 @@ import CRE2
 /// A regular expression of a user in the syntax of RE2/J, as Kafka reads it.
 ///
 /// It has no look-ahead and no back-reference, and matches in linear time. RE2 does the work; unlike RE2/J it accepts
-/// at most 1,000 repetitions, nested ones multiplied.
+/// at most 1,000 repetitions, nested ones multiplied, and 100 Unicode classes.
 @safe package struct RegularExpression: ~Copyable {
     private let expression: OpaquePointer
     private let isLatin1: Bool
@@ -38,6 +38,9 @@ import CRE2
     deinit {
         unsafe cre2_free(expression)
     }
+
+    /// The number of its instructions; a match takes at most so many steps for each byte of the text.
+    package var size: Int { unsafe Int(cre2_size(expression)) }
 
     /// Whether the whole text matches.
     package func matches(_ text: String) -> Bool {
@@ -74,7 +77,10 @@ extension String {
             guard byte == UInt8(ascii: "\\"), let escaped = rest.popFirst() else { continue }
             pattern.append(escaped)
             guard escaped == UInt8(ascii: "x"), rest.first == UInt8(ascii: "{"),
-                let end = rest.firstIndex(of: UInt8(ascii: "}")),
+                let end = rest.firstIndex(where: {
+                    $0 == UInt8(ascii: "}") || $0 == UInt8(ascii: "\\")
+                }),
+                rest[end] == UInt8(ascii: "}"),
                 let value = UInt32(
                     String(decoding: rest[..<end].dropFirst(), as: UTF8.self), radix: 16),
                 value > 0xFF

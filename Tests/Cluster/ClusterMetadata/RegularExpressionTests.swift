@@ -17,7 +17,8 @@ import Testing
         (#"[\pL\pN._-]{1,249}"#, "a.b-c_9", true), (#"(?i)\PN{1000}|x"#, "X", true),
         (#"\x{1F600}|\pL{1000}|é*b"#, "b", true), (#"\é?a"#, "a", true),
         (#"[(?<x>]+"#, "(?<x>", true), (#"[]a]+"#, "]a", true), (#"[^]a]+"#, "b", true),
-        (#"[[:alpha:](?<]+"#, "a(?<", true), (#"\Q(?<x>\E"#, "(?<x>", true),
+        (#"[[:alpha:](?<]+"#, "a(?<", true), (#"[[:^xdigit:](?<]+"#, "z(?<", true),
+        (#"\Q(?<x>\E"#, "(?<x>", true),
         (#"\((?<n>b)\)"#, "(b)", true), ("(?i)ORDERS", "orders", true), ("", "", true),
         ("__consumer_.*", "__consumer_offsets", true),
     ])
@@ -34,6 +35,11 @@ import Testing
     ])
     func `what is refused in Kafka is refused`(pattern: String) {
         #expect(verdict(on: pattern, "a") == nil)
+    }
+
+    @Test func `a pattern may have a hundred Unicode classes`() {
+        #expect(verdict(on: String(repeating: #"\p{Greek}?"#, count: 100), "") == true)
+        #expect(verdict(on: String(repeating: #"[\P{Greek}]?"#, count: 101), "") == nil)
     }
 
     @Test func `text outside ASCII is matched as well`() {

@@ -1,6 +1,7 @@
 package import ClusterGroups
 package import ClusterMetadata
 import Configuration
+import Scheduling
 package import Syscalls
 
 /// Passes time, changes of topics and changes of settings to the group coordinator.
@@ -14,11 +15,14 @@ package final class GroupDriver: Sendable {
     /// What groups know of the topics of an image.
     package func topicDirectory(of image: MetadataImage) -> TopicDirectory {
         let matches = core.groups.matches
+        let queue: WorkQueue = core.patternQueue
         return TopicDirectory(
             version: image.topicsVersion,
             topic: { name in image.topics[name].map { ($0.id, Int32($0.partitions.count)) } },
             name: { id in image.topics[id]?.name },
-            matching: { regex in matches.topics(matching: regex, in: image) })
+            matching: { regex throws(SearchInProgress) in
+                try matches.topics(matching: regex, in: image) { queue.add($0) }
+            })
     }
 
     /// What holds for a consumer group: the broker's settings, and its own where it has any.

@@ -7,9 +7,9 @@ package struct PatternMatches: Sendable {
     let topics: Set<String>?
 
     /// Matches a pattern against all topics; nil for no pattern or an empty one.
-    package init?(of pattern: String?, in directory: TopicDirectory) {
+    package init?(of pattern: String?, in directory: TopicDirectory) throws(SearchInProgress) {
         guard let pattern, !pattern.isEmpty else { return nil }
         self.pattern = pattern
-        topics = directory.matching(pattern)
+        topics = try directory.matching(pattern)
     }
 }

@@ -13,7 +13,13 @@ extension OffsetsPartition {
         case .answered(let answer): return Recorded(value: answer, goal: .zero)
         case .hasChanges(let pattern): known = pattern
         }
-        let found: PatternMatches? = PatternMatches(of: request.topicRegex ?? known, in: topics)
+        var found: PatternMatches?
+        do throws(SearchInProgress) {
+            found = try PatternMatches(of: request.topicRegex ?? known, in: topics)
+        } catch {
+            // A member keeps the earlier matches of its pattern. With a new pattern, it has to ask again.
+            guard request.topicRegex ?? known == known else { throw .loading }
+        }
         let reply: GroupReply<ConsumerHeartbeatAnswer> = try change(groupID, wallTime) {
             _, draft throws(GroupError) in
             if request.epoch == 0 {

@@ -74,8 +74,8 @@ extension RequestContext {
         return TopicDirectory(
             version: directory.version, permissions: .init(of: rule.subject, by: image.acls),
             topic: directory.topic, name: directory.name
-        ) { regex in
-            directory.matching(regex)?.filter { rule.allows(.describe(.topic), $0) }
+        ) { regex throws(SearchInProgress) in
+            try directory.matching(regex)?.filter { rule.allows(.describe(.topic), $0) }
         }
     }
 

@@ -183,7 +183,7 @@ struct ConsumerGroupWorld {
         var shortcut = group
         let steady = shortcut.steadyHeartbeat(request, topics: directory, now: now)
         let found =
-            steady != nil
+            try steady != nil
             ? nil
             : PatternMatches(
                 of: request.topicRegex ?? group.member(request.memberID)?.pattern, in: directory)
