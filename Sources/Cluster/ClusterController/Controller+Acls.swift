@@ -12,9 +12,10 @@ extension Controller {
         _ acls: [Acl], now: Timestamp
     ) throws(ClusterError) -> Decision<[ClusterError?]> {
         try decide(now: now) { draft in
-            acls.map { acl in
+            var budget: AclSearchBudget = AclSearchBudget(draft.image.acls)
+            return acls.map { acl in
                 do throws(ClusterError) {
-                    try draft.create(acl)
+                    try draft.create(acl, &budget)
                     return nil
                 } catch {
                     return error
@@ -29,27 +30,26 @@ extension Controller {
     package func deleteAcls(
         _ filters: [AclFilter], now: Timestamp
     ) throws(ClusterError) -> Decision<[[Acl]]> {
-        let decision = try decide(now: now) { draft in
-            var found: [[(id: Uuid, acl: Acl)]] = []
-            var count = 0
-            for filter in filters {
-                found.append(draft.image.acls.matching(filter))
-                count += found.last?.count ?? 0
-                guard count <= maxNamed else { return [[Acl]]?.none }
-            }
-            let ids = Set(found.joined().map(\.id))
-            guard ids.count <= draft.room else { return nil }
-            for id in ids.sorted() {
-                let record: RemoveAccessControlEntryRecord = .init(id: id)
-                draft.add(.removeAccessControlEntry(record))
-            }
-            return found.map { $0.map(\.acl) }
+        let decision: Decision<Result<[[Acl]], ClusterError>> = try decide(now: now) { draft in
+            Result { () throws(ClusterError) in try draft.deleteAcls(filters) }
         }
-        guard let value = decision.value else {
-            throw .invalidRequest(
-                "Cannot remove more than \(Draft.recordLimit) acls in a single delete operation.")
+        return Decision(value: try decision.value.get(), offset: decision.offset)
+    }
+}
+
+/// Limits how often one request compares a filter with an ACL, because that is the product of their numbers.
+private struct AclSearchBudget {
+    private var comparisons: Int
+
+    /// However many ACLs there are, a request may search all of them ten times.
+    init(_ table: AclTable) { comparisons = max(1_000_000, 10 * table.count) }
+
+    mutating func take(for filter: AclFilter, in table: AclTable) throws(ClusterError) {
+        comparisons -= table.candidateCount(of: filter)
+        guard comparisons >= 0 else {
+            throw .policyViolation(
+                "The request searches too many ACLs. Send fewer ACLs or filters at a time.")
         }
-        return Decision(value: value, offset: decision.offset)
     }
 }
 
@@ -57,15 +57,37 @@ extension Controller {
 private let maxNamed = 10 * Draft.recordLimit
 
 extension Draft {
-    fileprivate mutating func create(_ acl: Acl) throws(ClusterError) {
+    fileprivate mutating func deleteAcls(_ filters: [AclFilter]) throws(ClusterError) -> [[Acl]] {
+        var budget: AclSearchBudget = AclSearchBudget(image.acls)
+        for filter in filters { try budget.take(for: filter, in: image.acls) }
+        let tooMany: ClusterError = .invalidRequest(
+            "Cannot remove more than \(Self.recordLimit) acls in a single delete operation.")
+        var found: [[(id: Uuid, acl: Acl)]] = []
+        var count: Int = 0
+        for filter in filters {
+            found.append(image.acls.matching(filter))
+            count += found.last?.count ?? 0
+            guard count <= maxNamed else { throw tooMany }
+        }
+        let ids: Set<Uuid> = Set(found.joined().map(\.id))
+        guard ids.count <= room else { throw tooMany }
+        for id in ids.sorted() {
+            let record: RemoveAccessControlEntryRecord = .init(id: id)
+            add(.removeAccessControlEntry(record))
+        }
+        return found.map { $0.map(\.acl) }
+    }
+
+    fileprivate mutating func create(_ acl: Acl, _ budget: inout AclSearchBudget)
+        throws(ClusterError)
+    {
         try acl.check()
         let acl: Acl = acl.inCluster(
             at: image.clusterVersion, metadataVersion: image.metadataVersion)
+        try budget.take(for: AclFilter(acl), in: image.acls)
         let known: (id: Uuid, acl: Acl)? = image.acls.matching(AclFilter(acl)).first
         guard known == nil || known?.acl.isDormant == true && !acl.isDormant else { return }
-        guard room > 0 else {
-            throw .policyViolation("Excessively large number of changes per request.")
-        }
+        guard room > 0 else { throw .tooManyChanges }
         if known == nil { try checkRoom(for: acl.byteCount, isNew: true) }
         add(.accessControlEntry(AccessControlEntryRecord(acl, id: known?.id ?? newAclID())))
     }

@@ -51,7 +51,9 @@ extension Controller {
         _ resources: [ResourceChange<Change>], validateOnly: Bool, now: Timestamp,
         _ change: (Draft, ResourceChange<Change>) throws(ClusterError) -> [(String, String?)]
     ) throws(ClusterError) -> Decision<ConfigResults> {
-        try decide(now: now) { draft in
+        // A dry run and a change to the present value add no record, so the limit on records does not bound them.
+        guard resources.count <= Draft.recordLimit else { throw .tooManyChanges }
+        return try decide(now: now) { draft in
             var results: ConfigResults = []
             for (resource, isRepeated) in resources.firstMentions(by: \.resource) {
                 do throws(ClusterError) {
@@ -150,9 +152,7 @@ extension Draft {
         for change in changes where change.operation != .delete {
             if let refusal = image.migrationRefusal(of: change.name, change.value) { throw refusal }
         }
-        guard changes.count <= room else {
-            throw .policyViolation("Excessively large number of changes per request.")
-        }
+        guard changes.count <= room else { throw .tooManyChanges }
         let present = image.storedOverrides(of: resource)
         let values: [String: String]
         do throws(SettingError) {

@@ -50,9 +50,10 @@ extension Draft {
                     on: $0.element.replicas)
             })
         layout.replicate(times: factor) { $0.replicas.count < factor }
+        let elections: (TopicImage) -> LeaderElection = elections()
         for partition in layout.moves {
             // Validation cannot fail, because each broker is registered and none is named twice.
-            try? make(.init(partition.name, to: partition.replicas), true)
+            try? make(.init(partition.name, to: partition.replicas), true, elections)
         }
         return !layout.moves.isEmpty
     }

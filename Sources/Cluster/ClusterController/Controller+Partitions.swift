@@ -68,14 +68,12 @@ extension Draft {
         -> [[Int32]]
     {
         let added = try addedPartitions(growth, to: topic)
-        guard added <= room else {
-            throw .policyViolation("Excessively large number of partitions per request.")
-        }
+        guard added <= room else { throw .tooManyPartitions }
         let factor = topic.partitions[0].replicas.count
-        let replicas = try replicas(of: added, growth, factor: factor, after: topic)
+        let partitions: NewPartitions = try partitions(added, of: growth, factor: factor)
         try checkRoom(for: added * TopicTable.partitionByteCount, isNew: true)
         try allowance.take(added)
-        return replicas
+        return place(partitions)
     }
 
     private func addedPartitions(
@@ -93,11 +91,11 @@ extension Draft {
         return Int(growth.count) - present
     }
 
-    private mutating func replicas(
-        of added: Int, _ growth: Controller.Growth, factor: Int, after topic: TopicImage
-    ) throws(ClusterError) -> [[Int32]] {
+    private func partitions(
+        _ added: Int, of growth: Controller.Growth, factor: Int
+    ) throws(ClusterError) -> NewPartitions {
         guard let assignments = growth.assignments else {
-            return try place(added, factor: factor)
+            return try spread(added, factor: factor)
         }
         guard assignments.count == added else {
             throw .invalidReplicaAssignment(
@@ -105,6 +103,6 @@ extension Draft {
                     + "\(assignments.count) assignment(s) were specified.")
         }
         for brokers in assignments { try checkAssignment(brokers, factor: factor) }
-        return assignments
+        return .assigned(assignments)
     }
 }

@@ -48,9 +48,7 @@ extension Draft {
         }
         let present = image.quotas.values(of: entity)
         let changes = wanted.filter { present[$0.key] != $0.value }.sorted { $0.key < $1.key }
-        guard changes.count <= room else {
-            throw .policyViolation("Excessively large number of changes per request.")
-        }
+        guard changes.count <= room else { throw .tooManyChanges }
         let added = changes.count { $0.value != nil && present[$0.key] == nil }
         let taken = changes.count { $0.value == nil }
         try checkRoom(

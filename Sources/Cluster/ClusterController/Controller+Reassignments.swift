@@ -27,9 +27,10 @@ extension Controller {
         _ moves: [Move], allowsReplicationFactorChange: Bool = true, now: Timestamp
     ) throws(ClusterError) -> Decision<[ClusterError?]> {
         try decide(now: now) { draft in
-            moves.map { move in
+            let elections: (TopicImage) -> LeaderElection = draft.elections()
+            return moves.map { move in
                 do throws(ClusterError) {
-                    try draft.make(move, allowsReplicationFactorChange)
+                    try draft.make(move, allowsReplicationFactorChange, elections)
                     return nil
                 } catch {
                     return error
@@ -43,10 +44,10 @@ extension Draft {
     /// Begins to move the replicas of a partition, or cancels the move that runs.
     mutating func moveReplicas(
         _ move: Controller.Move, _ topic: TopicImage, _ partition: PartitionImage,
-        _ allowsReplicationFactorChange: Bool
+        _ allowsReplicationFactorChange: Bool, _ election: LeaderElection
     ) throws(ClusterError) {
         guard let target = move.replicas else {
-            return try cancel(move.partition, topic, partition)
+            return try cancel(move.partition, topic, partition, election)
         }
         let validationError = Placement.validationError(
             about: target, factor: nil, brokers: image.brokers.keys)
@@ -58,7 +59,7 @@ extension Draft {
                 "The replication factor is changed from \(present) to \(target.count)")
         }
         let moving = Reassignment(of: partition, to: target).begun(in: partition)
-        var election = elections()(topic)
+        var election: LeaderElection = election
         election.allowsUnclean = { false }
         try change(
             move.partition.partition.rawValue, of: topic, from: partition,
@@ -66,7 +67,8 @@ extension Draft {
     }
 
     private mutating func cancel(
-        _ name: TopicPartition, _ topic: TopicImage, _ partition: PartitionImage
+        _ name: TopicPartition, _ topic: TopicImage, _ partition: PartitionImage,
+        _ election: LeaderElection
     ) throws(ClusterError) {
         guard let running = Reassignment(underWayIn: partition) else {
             throw .noReassignmentInProgress
@@ -78,7 +80,7 @@ extension Draft {
         }
         try change(
             name.partition.rawValue, of: topic, from: partition,
-            to: elections()(topic).result(of: before, from: partition))
+            to: election.result(of: before, from: partition))
     }
 }
 
@@ -113,9 +115,7 @@ extension Draft {
         let record = PartitionChangeRecord(
             from: old, to: new, of: index, topic: topic.id)
         guard let record else { return }
-        guard room > 0 else {
-            throw .policyViolation("Excessively large number of partitions per request.")
-        }
+        guard room > 0 else { throw .tooManyPartitions }
         add(.partitionChange(record))
     }
 

@@ -41,7 +41,12 @@ package struct CreatedTopic: Sendable, Equatable {
 }
 
 extension Controller {
+    /// The most partitions that the topics of one request may have together, as in Kafka.
+    package static let maxNewPartitions: Int = 10_000
+
     /// Makes topics; one that is refused keeps no other from being made (A-1 … A-6).
+    ///
+    /// If they have more than ``maxNewPartitions`` partitions together, all are refused.
     ///
     /// - Returns: for each name, in the order of its first mention, what became of it.
     package func createTopics(
@@ -49,10 +54,16 @@ extension Controller {
         within allowance: MutationAllowance = .unbounded, now: Timestamp
     ) throws(ClusterError) -> Decision<[(name: String, result: Result<CreatedTopic, ClusterError>)]>
     {
-        try decide(within: allowance, now: now) { draft in
+        let mentions: [(NewTopic, isRepeated: Bool)] = topics.firstMentions(by: \.name)
+        return try decide(within: allowance, now: now) { draft in
+            // A topic with an invalid count takes time too, so it counts as one partition.
+            let total: Int = topics.reduce(0) { $0 + max(draft.partitionCount(of: $1), 1) }
+            guard total <= Self.maxNewPartitions else {
+                return mentions.map { topic, _ in (topic.name, .failure(.tooManyPartitions)) }
+            }
             var trial = draft
             var results: [(name: String, result: Result<CreatedTopic, ClusterError>)] = []
-            for (topic, isRepeated) in topics.firstMentions(by: \.name) {
+            for (topic, isRepeated) in mentions {
                 do throws(ClusterError) {
                     guard !isRepeated else { throw .invalidRequest("Duplicate topic name.") }
                     results.append((topic.name, .success(try trial.create(topic))))
@@ -106,18 +117,19 @@ extension Draft {
         let definition: TopicDefinition = TopicDefinition(ImpliedValues.applied(to: overrides))
         try checkClosure(against: .creation(of: topic.name, isCopy: definition.isMirror))
         let backing: PartitionBacking = PartitionBacking(definition)
-        let replicas =
+        let partitions: NewPartitions =
             topic.assignments.isEmpty
-            ? try place(topic, with: backing) : try assigned(topic)
+            ? try spread(topic, with: backing) : .assigned(try assigned(topic))
         let isMerged: Bool = definition.isMerged
         let input: String = topic.name + MergeInput.suffix
         if isMerged { try checkName(ofInput: input) }
         let topicCount: Int = isMerged ? 2 : 1
-        guard topicCount * (2 + replicas.count + overrides.count) - 1 <= room else {
-            throw .policyViolation("Excessively large number of partitions per request.")
+        guard topicCount * (2 + partitions.count + overrides.count) - 1 <= room else {
+            throw .tooManyPartitions
         }
-        try checkRoom(for: topic, partitions: topicCount * replicas.count, overrides: overrides)
-        try allowance.take(topicCount * replicas.count)
+        try checkRoom(for: topic, partitions: topicCount * partitions.count, overrides: overrides)
+        try allowance.take(topicCount * partitions.count)
+        let replicas: [[Int32]] = place(partitions)
         let areChosen: Bool = !topic.assignments.isEmpty
         let id: Uuid = addTopic(topic.name, overrides, on: replicas, areChosen: areChosen)
         if isMerged {
@@ -166,10 +178,15 @@ extension Draft {
         }
     }
 
-    /// Spreads the partitions over the brokers that take part, as many as asked for.
-    private mutating func place(_ topic: NewTopic, with backing: PartitionBacking)
-        throws(ClusterError)
-        -> [[Int32]]
+    fileprivate func partitionCount(of topic: NewTopic) -> Int {
+        guard topic.assignments.isEmpty else { return topic.assignments.count }
+        return topic.partitionCount == -1
+            ? configuration.topics.defaultPartitionCount ?? 1 : Int(topic.partitionCount)
+    }
+
+    /// Checks the numbers of a topic whose brokers the controller chooses.
+    private func spread(_ topic: NewTopic, with backing: PartitionBacking) throws(ClusterError)
+        -> NewPartitions
     {
         guard topic.replicationFactor == -1 || topic.replicationFactor > 0 else {
             throw .invalidReplicationFactor(
@@ -179,17 +196,11 @@ extension Draft {
             throw .invalidPartitions(
                 "Number of partitions was set to an invalid non-positive value.")
         }
-        let partitions =
-            topic.partitionCount == -1
-            ? configuration.topics.defaultPartitionCount ?? 1 : Int(topic.partitionCount)
         let factor =
             topic.replicationFactor == -1
             ? configuration.topics.defaultReplicationFactor ?? image.automaticReplicationFactor
             : Int(topic.replicationFactor)
-        guard partitions <= Self.recordLimit else {
-            throw .policyViolation("Excessively large number of partitions per request.")
-        }
-        return try place(partitions, factor: backing.replicationFactor(for: factor))
+        return try spread(partitionCount(of: topic), factor: backing.replicationFactor(for: factor))
     }
 
     private func assigned(_ topic: NewTopic) throws(ClusterError) -> [[Int32]] {
@@ -224,11 +235,26 @@ extension Draft {
 
 // MARK: - What growing a topic needs too
 
+/// Partitions that have passed the checks of their brokers.
+///
+/// A few bytes of a request can ask for thousands, so they are placed only after all limits are checked.
+enum NewPartitions {
+    case assigned([[Int32]])
+    case spread(count: Int, factor: Int, over: [BrokerImage])
+
+    var count: Int {
+        switch self {
+        case .assigned(let replicas): replicas.count
+        case .spread(let count, _, _): count
+        }
+    }
+}
+
 extension Draft {
-    /// The brokers of new partitions.
+    /// Checks that there are enough brokers for new partitions.
     ///
     /// One that is down gets replicas if there are too few others, and copies them when it is back.
-    mutating func place(_ partitions: Int, factor: Int) throws(ClusterError) -> [[Int32]] {
+    func spread(_ partitions: Int, factor: Int) throws(ClusterError) -> NewPartitions {
         let brokers = image.brokers.values.filter { $0.isFenced || $0.isUsable }
             .filter { image.takesReplicas($0.id) }
         let hasCordons: Bool = image.brokers.values.contains(where: \.isCordoned)
@@ -247,9 +273,18 @@ extension Draft {
                         ? "" : " and not leaving")
                     + (hasCordons ? " and not cordoned." : "."))
         }
-        var placement = StripedPlacement(
-            over: brokers, avoided: unwritableBrokers.union(image.demotedNodes), using: &random)
-        return (0..<partitions).map { _ in placement.next(factor: factor, using: &random) }
+        return .spread(count: partitions, factor: factor, over: brokers)
+    }
+
+    /// Returns the brokers of each partition.
+    mutating func place(_ partitions: NewPartitions) -> [[Int32]] {
+        switch partitions {
+        case .assigned(let replicas): return replicas
+        case .spread(let count, let factor, let brokers):
+            var placement: StripedPlacement = StripedPlacement(
+                over: brokers, avoided: unwritableBrokers.union(image.demotedNodes), using: &random)
+            return (0..<count).map { _ in placement.next(factor: factor, using: &random) }
+        }
     }
 
     func checkAssignment(_ brokers: [Int32], factor: Int?) throws(ClusterError) {

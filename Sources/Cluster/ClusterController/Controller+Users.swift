@@ -52,9 +52,7 @@ extension Draft {
         guard Set(alterations.map(\.mechanism)).count == alterations.count else {
             throw .alteredTwice("A user credential cannot be altered twice in the same request")
         }
-        guard alterations.count <= room else {
-            throw .policyViolation("Excessively large number of changes per request.")
-        }
+        guard alterations.count <= room else { throw .tooManyChanges }
         let records = try alterations.map { one throws(ClusterError) in try record(of: one) }
         for record in records { add(record) }
     }

@@ -194,6 +194,8 @@ package struct Draft {
     fileprivate(set) var disks = DiskReports()
     fileprivate(set) var failingWriters: Set<Uuid> = []
     private(set) var records: [MetadataRecord] = []
+    /// The state after the last new diskless partition, so that a request with many topics counts the existing ones once.
+    var lastPlacement: DisklessPlacement?
 
     /// More records than this are not appended as one batch (Kafka's own bound).
     static let recordLimit = 10_000
@@ -257,4 +259,11 @@ package struct Draft {
             if image.topics[id] == nil { return id }
         }
     }
+}
+
+extension ClusterError {
+    static let tooManyPartitions: ClusterError = .policyViolation(
+        "Excessively large number of partitions per request.")
+    static let tooManyChanges: ClusterError = .policyViolation(
+        "Excessively large number of changes per request.")
 }

@@ -26,7 +26,7 @@ extension Draft {
     /// - Returns: false if that is refused.
     package mutating func move(_ key: PartitionKey, to replicas: [Int32]?) -> Bool {
         guard let name = name(of: key) else { return false }
-        return (try? make(Controller.Move(name, to: replicas), true)) != nil
+        return (try? make(Controller.Move(name, to: replicas), true, elections())) != nil
     }
 
     /// Lets the first replica lead, if it can.

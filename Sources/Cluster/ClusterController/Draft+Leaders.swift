@@ -144,11 +144,12 @@ extension Draft {
                 unindexed[topic, default: []].append(broker.id)
             }
         }
+        var known: [Uuid: ElectionSettings] = [:]
         return { topic in
-            var known: ElectionSettings?
             let configuration = {
-                let resolved = known ?? ElectionSettings(configurations.unthrottled(topic))
-                known = resolved
+                let resolved =
+                    known[topic.id] ?? ElectionSettings(configurations.unthrottled(topic))
+                known[topic.id] = resolved
                 return resolved
             }
             var election = LeaderElection(

@@ -23,9 +23,7 @@ extension Draft {
         else { return nil }
         try checkClosure(against: .opening)
         // The change is one batch, so a topic of any size gets a batch to itself.
-        guard records.isEmpty || 2 * topic.partitions.count < room else {
-            throw .policyViolation("Excessively large number of changes per request.")
-        }
+        guard records.isEmpty || 2 * topic.partitions.count < room else { throw .tooManyChanges }
         return topic
     }
 

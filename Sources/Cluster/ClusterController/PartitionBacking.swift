@@ -68,11 +68,14 @@ extension Draft {
 
     /// Begins a move, or cancels the one that runs.
     mutating func make(
-        _ move: Controller.Move, _ allowsReplicationFactorChange: Bool
+        _ move: Controller.Move, _ allowsReplicationFactorChange: Bool,
+        _ elections: (TopicImage) -> LeaderElection
     ) throws(ClusterError) {
         let (topic, partition): (TopicImage, PartitionImage) = try find(move.partition)
         switch partition.backing {
-        case .replicas: try moveReplicas(move, topic, partition, allowsReplicationFactorChange)
+        case .replicas:
+            try moveReplicas(
+                move, topic, partition, allowsReplicationFactorChange, elections(topic))
         case .wal:
             let key: PartitionKey = PartitionKey(
                 topic: topic.id, partition: move.partition.partition.rawValue)

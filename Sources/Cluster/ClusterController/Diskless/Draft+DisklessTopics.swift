@@ -12,12 +12,13 @@ extension Draft {
         on replicas: [[Int32]], areChosen: Bool, to topic: TopicImage
     ) {
         arrangeWals()
-        var placement: DisklessPlacement = disklessPlacement
+        var placement: DisklessPlacement = lastPlacement.take() ?? disklessPlacement
+        defer { lastPlacement = placement }
         let candidates: [Int32] = placement.candidates(for: topic)
         for (number, brokers) in replicas.enumerated() {
             let isKept: Bool = areChosen && placement.canLead(brokers[0])
-            let leader: Int32? =
-                isKept ? brokers[0] : placement.place(in: topic.id, among: candidates)
+            let leader: Int32? = placement.place(
+                in: topic.id, among: isKept ? [brokers[0]] : candidates)
             let host: Int32 = leader ?? brokers[0]
             var partition = PartitionImage(
                 replicas: [host], isr: [host], leader: leader ?? -1,
@@ -36,9 +37,7 @@ extension Draft {
     mutating func reassign(
         diskless key: PartitionKey, _ partition: PartitionImage, to target: [Int32]?
     ) throws(ClusterError) {
-        guard room > 0 else {
-            throw .policyViolation("Excessively large number of partitions per request.")
-        }
+        guard room > 0 else { throw .tooManyPartitions }
         guard let target else {
             guard partition.nextHost != partition.leader else { throw .noReassignmentInProgress }
             return handOver(key, to: partition.leader)

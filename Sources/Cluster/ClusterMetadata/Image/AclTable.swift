@@ -99,22 +99,37 @@ package struct AclTable: Sendable {
             .filter { filter.matches($0.acl) }.map { ($0.id, $0.acl) }
     }
 
+    /// The number of ACLs that ``matching(_:)`` compares with a filter.
+    package func candidateCount(of filter: AclFilter) -> Int {
+        guard let (pattern, principal) = filter.place else { return count }
+        return entriesByKey[EntryKey(pattern: pattern, principal: principal)]?.count ?? 0
+    }
+
     /// Adds an ACL, replaces the one of its identifier, or removes it for nil.
     mutating func set(_ id: Uuid, to acl: Acl?) {
         if let old = acls[id] { remove(id, old) }
         acls[id] = acl
         edition = Edition()
         guard let acl else { return }
-        entriesByKey[EntryKey(pattern: acl.pattern, principal: acl.principal), default: []]
-            .append(Entry(id, acl))
+        changeEntries(beside: acl) { $0.append(Entry(id, acl)) }
         tally(acl, 1)
     }
 
     private mutating func remove(_ id: Uuid, _ acl: Acl) {
-        let entryKey = EntryKey(pattern: acl.pattern, principal: acl.principal)
-        let rest = entriesByKey[entryKey]?.filter { $0.id != id } ?? []
-        entriesByKey[entryKey] = rest.isEmpty ? nil : rest
+        changeEntries(beside: acl) { entries in
+            if let index = entries.firstIndex(where: { $0.id == id }) { entries.remove(at: index) }
+        }
         tally(acl, -1)
+    }
+
+    /// Changes the entries with the pattern and the principal of an ACL.
+    private mutating func changeEntries(beside acl: Acl, _ change: (inout [Entry]) -> Void) {
+        let key: EntryKey = EntryKey(pattern: acl.pattern, principal: acl.principal)
+        var entries: [Entry] = entriesByKey[key] ?? []
+        // While the table holds the array too, a change would copy it.
+        entriesByKey[key] = nil
+        change(&entries)
+        if !entries.isEmpty { entriesByKey[key] = entries }
     }
 
     /// Counts an ACL that is added, or with -1 one that is removed.

@@ -28,9 +28,15 @@ extension ConfigResource {
     /// About what its configs take, in bytes; nothing where there are none.
     package func byteCount(of values: [String: String]) -> Int {
         guard !values.isEmpty else { return 0 }
-        return values.reduce(256 + name.keptByteCount) { sum, value in
-            sum + 64 + value.key.keptByteCount + value.value.keptByteCount
-        }
+        return values.reduce(ownByteCount) { $0 + Self.byteCount(of: $1.key, $1.value) }
+    }
+
+    /// What a resource with configs takes besides them.
+    var ownByteCount: Int { 256 + name.keptByteCount }
+
+    /// What one config takes; nothing if it is not set.
+    static func byteCount(of name: String, _ value: String?) -> Int {
+        value.map { 64 + name.keptByteCount + $0.keptByteCount } ?? 0
     }
 }
 

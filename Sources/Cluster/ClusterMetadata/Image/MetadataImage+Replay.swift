@@ -184,10 +184,8 @@ extension MetadataImage {
     private mutating func set(_ record: ConfigRecord) -> MetadataChange {
         guard let kind = ConfigResource.Kind(rawValue: record.resourceType) else { return .nothing }
         let resource = ConfigResource(kind, record.resourceName)
-        var values = storedOverrides(of: resource)
-        values[record.name] = record.value
         let before: TopicImage? = kind == .topic ? topics[resource.name] : nil
-        set(values, for: resource)
+        set(record.name, to: record.value, for: resource)
         guard let topic = before, topic.scaling != topics[topic.id]?.scaling else {
             return .config(resource)
         }

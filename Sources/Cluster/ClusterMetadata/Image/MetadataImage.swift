@@ -97,10 +97,27 @@ package struct MetadataImage: Sendable {
         configs[resource] ?? [:]
     }
 
-    /// Sets what is set for a resource.
+    /// Sets one config of a resource, or removes it for nil; the time does not depend on how many a broker has.
+    mutating func set(_ name: String, to value: String?, for resource: ConfigResource) {
+        var values: [String: String] = storedOverrides(of: resource)
+        // While the table holds the dictionary too, a change would copy it.
+        configs[resource] = nil
+        if values.isEmpty { configsByteCount += resource.ownByteCount }
+        configsByteCount -= ConfigResource.byteCount(of: name, values[name])
+        values[name] = value
+        configsByteCount += ConfigResource.byteCount(of: name, value)
+        if values.isEmpty { configsByteCount -= resource.ownByteCount }
+        store(values, for: resource)
+    }
+
+    /// Replaces all configs of a resource.
     mutating func set(_ values: [String: String], for resource: ConfigResource) {
         configsByteCount -= resource.byteCount(of: storedOverrides(of: resource))
         configsByteCount += resource.byteCount(of: values)
+        store(values, for: resource)
+    }
+
+    private mutating func store(_ values: [String: String], for resource: ConfigResource) {
         configs[resource] = values.isEmpty ? nil : values
         if resource == .cluster { closure = ClusterClosure(values[ClusterClosure.key]) }
         guard resource.kind == .topic else { return }

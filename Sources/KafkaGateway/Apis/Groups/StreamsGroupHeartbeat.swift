@@ -76,7 +76,13 @@ package enum StreamsGroupHeartbeat: Api {
         _ missing: [StreamsTopicInfo], of groupID: String, _ context: inout RequestContext
     ) -> String? {
         guard !missing.isEmpty else { return nil }
-        let topics = missing.map { topic in
+        // The topics that do not fit into one request are created after a later heartbeat.
+        var total: Int = 0
+        let fitting: Int = missing.prefix { topic in
+            total += Int(topic.partitions)
+            return total <= Controller.maxNewPartitions
+        }.count
+        let topics: [NewTopic] = missing.prefix(max(fitting, 1)).map { topic in
             NewTopic(
                 name: topic.name, partitionCount: topic.partitions,
                 replicationFactor: topic.replicationFactor == 0 ? -1 : topic.replicationFactor,
