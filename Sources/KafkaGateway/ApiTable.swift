@@ -86,11 +86,11 @@ package struct ApiTable: Sendable {
                         Served.Request.self, frame.bytes, position, context.version,
                         context.loop.memory)
                 else { return .close(.malformed) }
-                guard
-                    context.loop.memory.take(
-                        forWork: parts.multipliedReportingOverflow(by: ApiTable.partByteCount)
-                            .partialValue)
-                else { return .close(.responseSize) }
+                let byteCount: Int = max(
+                    parts * ApiTable.partByteCount, Served.repeatedNameBytes(of: request))
+                guard context.loop.memory.take(forWork: byteCount) else {
+                    return .close(.responseSize)
+                }
                 if Served.isForController(request), !context.broker.controller.isActive,
                     !Served.isRefusedByBroker(request, in: context)
                 {

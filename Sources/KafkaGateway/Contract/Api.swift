@@ -26,6 +26,11 @@ package protocol Api: SendableMetatype {
     /// Whether this broker refuses a request for the controller itself, and does not pass it on.
     static func isRefusedByBroker(_ request: Request, in context: RequestContext) -> Bool
 
+    /// The bytes of the request's names, each counted once for every partition that is listed under it.
+    ///
+    /// An API has this if it hashes or copies a name for each partition. The result is limited like the size of a reply.
+    static func repeatedNameBytes(of request: Request) -> Int
+
     /// Takes out of a request what its client may not do.
     ///
     /// It runs before anything else looks at the request's contents, and only where there is an authorizer. What
@@ -49,6 +54,8 @@ extension Api {
     package static var announced: ClosedRange<Int16> { versions }
 
     package static func isForController(_ request: Request) -> Bool { false }
+
+    package static func repeatedNameBytes(of request: Request) -> Int { 0 }
 
     package static func isRefusedByBroker(_ request: Request, in context: RequestContext) -> Bool {
         false

@@ -12,6 +12,10 @@ enum Faulty<Served: FaultableApi>: Api {
     static var versions: ClosedRange<Int16> { Served.versions }
     static var announced: ClosedRange<Int16> { Served.announced }
 
+    static func repeatedNameBytes(of request: Request) -> Int {
+        Served.repeatedNameBytes(of: request)
+    }
+
     static func authorize(_ request: inout Request, _ access: Access) -> Refusal<Request.Response>?
     {
         Served.authorize(&request, access)

@@ -15,6 +15,11 @@ package enum GroupReply<Value: Sendable>: Sendable {
 package typealias LeavingMember = (memberID: String, instanceID: String?, reason: String?)
 
 extension OffsetsPartition {
+    /// Each protocol of a new member is compared with those of all members, and clients offer only a few.
+    private static let maxProtocols: Int = 100
+    /// Each member that leaves by its instance id is searched among all members.
+    private static let maxLeavingMembers: Int = 10_000
+
     /// JoinGroup.
     package func join(
         _ request: JoinRequest, to groupID: String, topics: TopicDirectory, now: Instant,
@@ -22,6 +27,7 @@ extension OffsetsPartition {
     ) throws(GroupError) -> GroupReply<JoinAnswer> {
         let range = settings.classic.minSessionTimeoutMs...settings.classic.maxSessionTimeoutMs
         guard range.contains(request.sessionTimeoutMs) else { throw .invalidSessionTimeout }
+        guard request.protocols.count <= Self.maxProtocols else { throw .inconsistentProtocol }
         return try change(groupID, wallTime) { state, draft throws(GroupError) in
             try draft.convertToClassicIfEmpty(settings)
             if draft.group == nil {
@@ -154,6 +160,10 @@ extension OffsetsPartition {
         _ members: [LeavingMember], of groupID: String,
         topics: TopicDirectory, now: Instant, wallTime: Timestamp
     ) throws(GroupError) -> Recorded<[Result<Void, GroupError>]> {
+        guard members.count <= Self.maxLeavingMembers else {
+            throw .explained(
+                .invalidRequest, "A request may name \(Self.maxLeavingMembers) members.")
+        }
         let reply: GroupReply<[Result<Void, GroupError>]> = try change(groupID, wallTime) {
             _, draft throws(GroupError) in
             switch draft.group {

@@ -61,13 +61,15 @@ package enum FindCoordinator: Api {
         to request: FindCoordinatorRequest, _ context: RequestContext
     ) -> Reply {
         var response = FindCoordinatorResponse()
+        let addresses: [NodeAddress] = context.addresses
         guard context.version < 4 else {
             response.coordinators = request.coordinatorKeys.map { key in
-                told(location(of: key, request.keyType, context), key)
+                told(location(of: key, request.keyType, among: addresses, context), key)
             }
             return context.reply(response)
         }
-        let answer = told(location(of: request.key, request.keyType, context), request.key)
+        let answer = told(
+            location(of: request.key, request.keyType, among: addresses, context), request.key)
         response.errorCode = answer.errorCode
         // Apache Kafka has a text for success, too, before version 4.
         response.errorMessage = answer.errorCode == 0 ? "NONE" : answer.errorMessage
@@ -101,7 +103,7 @@ package enum FindCoordinator: Api {
     }
 
     private static func location(
-        of key: String, _ keyType: Int8, _ context: RequestContext
+        of key: String, _ keyType: Int8, among addresses: [NodeAddress], _ context: RequestContext
     ) -> CoordinatorLocation {
         let type = KeyType(rawValue: keyType)
         guard let topic = type?.topic(context) else {
@@ -115,18 +117,18 @@ package enum FindCoordinator: Api {
             return .nowhere(
                 .invalidRequest, "Invalid key format: expected - groupId:topicId:partition")
         }
-        return leader(of: key, in: topic, context).map(CoordinatorLocation.broker)
+        return leader(of: key, in: topic, among: addresses, context).map(CoordinatorLocation.broker)
             ?? .nowhere(.coordinatorNotAvailable, "The coordinator is not available.")
     }
 
     /// Who leads the partition of a key; nil if the topic could not be created yet, or the partition has no leader.
     private static func leader(
-        of key: String, in name: String, _ context: RequestContext
+        of key: String, in name: String, among addresses: [NodeAddress], _ context: RequestContext
     ) -> NodeAddress? {
         guard let topic = context.image.topics[name] else { return nil }
         let index = JavaHash.partition(of: key, count: Int32(topic.partitions.count))
         guard let leader = topic.partition(index)?.leader else { return nil }
-        return context.addresses.first { $0.id == leader }
+        return addresses.first { $0.id == leader }
     }
 
     private static func told(_ location: CoordinatorLocation, _ key: String)

@@ -58,28 +58,26 @@ struct ConfigAlteration {
         offset = context.image.offset
         var wanted: [ResourceChange<Change>] = []
         var errors: [ConfigResource: ClusterError] = [:]
+        var mentions: [Named: Int] = Self.mentions(in: resources)
         for (type, name, changes) in resources {
             guard let resource = Self.resource(type, name) else { continue }
-            let error =
-                Self.validationError(about: changes, of: resource, in: context)
-                ?? changes.lazy.compactMap(validationError).first
+            let error: ClusterError? =
+                mentions[Named(type: type, name: name)] != 1
+                ? .resourceTwice
+                : Self.validationError(about: changes, of: resource, in: context)
+                    ?? changes.lazy.compactMap(validationError).first
             if let error {
                 errors[resource] = error
             } else {
                 wanted.append(ResourceChange(resource, changes))
             }
         }
-        wanted.removeAll { errors[$0.resource] != nil }
         do throws(ClusterError) {
             let decision = try make(wanted)
             offset = decision.offset
             for (resource, error) in decision.value { errors[resource] = error }
         } catch {
             for change in wanted { errors[change.resource] = error }
-        }
-        var mentions: [Named: Int] = [:]
-        for (type, name, _) in resources {
-            mentions[Named(type: type, name: name), default: 0] += 1
         }
         for (type, name, changes) in resources {
             guard let count = mentions.removeValue(forKey: Named(type: type, name: name)) else {
@@ -104,10 +102,19 @@ struct ConfigAlteration {
         guard Access(context)?.allows(.alterConfigs(.cluster), isAudited: false) ?? true else {
             return false
         }
+        let mentions: [Named: Int] = mentions(in: resources)
         return resources.contains { type, name, changes in
-            resource(type, name).flatMap { validationError(about: changes, of: $0, in: context) }
-                != nil
+            guard mentions[Named(type: type, name: name)] == 1, let resource = resource(type, name)
+            else { return false }
+            return validationError(about: changes, of: resource, in: context) != nil
         }
+    }
+
+    /// Counts how often each resource is named; a repeated one is refused before its checks, which can read files.
+    private static func mentions<Change>(
+        in resources: [(type: Int8, name: String, changes: [Change])]
+    ) -> [Named: Int] {
+        resources.reduce(into: [:]) { $0[Named(type: $1.type, name: $1.name), default: 0] += 1 }
     }
 
     /// A client changes the settings of one broker through that broker, which checks and forwards the request.

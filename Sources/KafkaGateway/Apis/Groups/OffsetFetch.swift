@@ -36,7 +36,10 @@ package enum OffsetFetch: Api {
 
     private static func groups(of request: OffsetFetchRequest, _ context: RequestContext) -> [Asked]
     {
-        context.version < 8 ? [single(request)] : request.groups
+        guard context.version >= 8 else { return [single(request)] }
+        // A few bytes ask for all offsets of a group, so that question is answered once.
+        var seen: Set<String> = []
+        return request.groups.filter { $0.topics != nil || seen.insert($0.groupId).inserted }
     }
 
     /// Answers from the groups that this broker coordinates.

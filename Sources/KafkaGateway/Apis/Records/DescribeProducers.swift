@@ -30,10 +30,17 @@ package enum DescribeProducers: Api {
     ) -> Outcome {
         var response = response
         var producerCount = 0
+        // Four bytes ask for thousands of producers, so each partition is answered once.
+        var seen: Set<PartitionKey> = []
         for asked in request.topics {
             var topic: DescribeProducersResponse.Topics = .init(name: asked.name)
             let image = context.image.topics[asked.name]
             for partition in asked.partitionIndexes {
+                if let image,
+                    !seen.insert(PartitionKey(topic: image.id, partition: partition)).inserted
+                {
+                    continue
+                }
                 let entry = entry(partition, of: image, in: context)
                 producerCount += entry.activeProducers.count
                 guard context.hasRoom(for: producerCount, each: 100) else {

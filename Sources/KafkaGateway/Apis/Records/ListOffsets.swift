@@ -109,14 +109,16 @@ package enum ListOffsets: Api {
         private mutating func noteUnfinished(in response: ListOffsetsResponse, _ loop: LoopContext)
         {
             for (place, topic) in response.topics.enumerated() {
+                // The entries have the order of their questions, so each search goes on after the last.
+                var questions: ArraySlice<Asked> = request.topics[place].partitions[...]
                 for (index, entry) in topic.partitions.enumerated()
                 where entry.errorCode == ErrorCode.requestTimedOut.rawValue {
                     let route = loop.route(
                         context.image.topics[topic.name], entry.partitionIndex)
-                    let question = request.topics[place].partitions.first {
-                        $0.partitionIndex == entry.partitionIndex
+                    questions = questions.drop { $0.partitionIndex != entry.partitionIndex }
+                    guard case .here(let replica) = route, let question = questions.first else {
+                        continue
                     }
-                    guard case .here(let replica) = route, let question else { continue }
                     unfinished.append(
                         Unfinished(
                             topic: place, partition: index, question: question, replica: replica))
@@ -150,18 +152,24 @@ package enum ListOffsets: Api {
     ) -> ListOffsetsResponse {
         var response = ListOffsetsResponse()
         var positions = 0
+        // A topic may be listed several times, so the mentions are counted over the whole request.
+        var mentions: [String: [Int32: Int]] = [:]
+        for asked in request.topics {
+            var counts: [Int32: Int] = mentions.removeValue(forKey: asked.name) ?? [:]
+            for partition in asked.partitions { counts[partition.partitionIndex, default: 0] += 1 }
+            mentions[asked.name] = counts
+        }
         response.topics = request.topics.map { asked in
             var topic: ListOffsetsResponse.Topics = .init(name: asked.name)
-            var seen: Set<Int32> = []
-            let twice = Set(
-                asked.partitions.map(\.partitionIndex).filter { !seen.insert($0).inserted })
-            seen = []
+            var counts: [Int32: Int] = mentions.removeValue(forKey: asked.name) ?? [:]
+            defer { mentions[asked.name] = counts }
             let image = context.image.topics[asked.name]
             topic.partitions = asked.partitions.compactMap { partition in
-                let index = partition.partitionIndex
-                guard seen.insert(index).inserted else { return nil }
+                guard let count = counts.removeValue(forKey: partition.partitionIndex) else {
+                    return nil
+                }
                 positions += partition.readerOffsets.count
-                guard !twice.contains(index), positions <= Backlog.maxPositions else {
+                guard count == 1, positions <= Backlog.maxPositions else {
                     return refusal(.invalidRequest, of: partition)
                 }
                 return entry(partition, of: image, request, isLate: isLate, in: context)

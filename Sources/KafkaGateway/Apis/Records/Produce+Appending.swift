@@ -106,7 +106,8 @@ extension Produce.Pending {
             do throws(ProduceRefusal) {
                 let batch = try ProducedBatch.append(
                     asked.records, in: &frame, to: replica, by: admission, acks: acks, on: terms,
-                    schemas: schemas, readAt: asked.readAt, budget: &conditionBytes, context
+                    schemas: schemas, readAt: asked.readAt, budget: &conditionBytes,
+                    decompression: &decompression, context
                 ) { header in
                     SequencedBatch(header, of: named, found, partition: asked.index)
                         .judge(in: context.loop)

@@ -35,6 +35,7 @@ extension Produce {
         var namedCount = 0
         /// What the checks of its conditions may still read.
         var conditionBytes: Int = WriteCondition.maxRequestBytes
+        var decompression: DecompressionBudget = DecompressionBudget()
         var response = ProduceResponse()
         /// The batches whose outcome is not known yet.
         var goals: [Goal] = []

@@ -38,7 +38,7 @@ enum ProducedBatch {
         _ records: Records, in frame: inout MutableRawSpan, to replica: Replica,
         by admission: Admission, acks: Int16,
         on terms: Produce.BatchTerms, schemas: SchemaCheck, readAt: Int64, budget: inout Int,
-        _ context: RequestContext,
+        decompression: inout DecompressionBudget, _ context: RequestContext,
         judge: (RecordBatchHeader) -> RefusedBatches.Verdict
     ) throws(ProduceRefusal) -> AppendedBatch {
         guard case .inFrame(let range) = records else {
@@ -46,6 +46,7 @@ enum ProducedBatch {
         }
         if admission.isMerged { throw ProduceRefusal(writingToMerged: replica.partition.topic) }
         let memory = context.loop.memory
+        try decompression.admit(batchOf: range.count, limit: memory.maxExpandedBytes)
         var known: KnownSchemas?
         if let validation = admission.validation {
             known = try schemas.known(to: replica, validation, in: context.loop)
@@ -84,7 +85,10 @@ enum ProducedBatch {
                 &frame, at: range, by: rules, of: known,
                 deletingIn: admission.isInput || admission.scaling?.steps.isEmpty == false
                     ? nil : replica,
-                taking: { memory.expand(to: $0) }, rewriteInto: &rewritten, context)
+                taking: {
+                    decompression.noteStep()
+                    memory.expand(to: $0)
+                }, rewriteInto: &rewritten, context)
         } catch let refusal {
             guard let step = admission.scaling?.steps.last, refusal.isOfMisplacedKey else {
                 throw refusal

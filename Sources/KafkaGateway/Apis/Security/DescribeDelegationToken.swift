@@ -26,7 +26,8 @@ package enum DescribeDelegationToken: Api {
             Set(owners.map { Principal(type: $0.principalType, name: $0.principalName) })
         }
         response.tokens = context.image.tokens.filter { token in
-            (owners?.contains(where: token.concerns) ?? true) && isVisible(token, in: context)
+            owners?.isDisjoint(with: [token.owner, token.requester] + token.renewers) != true
+                && isVisible(token, in: context)
         }.map { described($0, secret) }
         return .reply(context.reply(response))
     }

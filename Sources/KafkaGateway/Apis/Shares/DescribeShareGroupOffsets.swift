@@ -22,10 +22,11 @@ package enum DescribeShareGroupOffsets: Api {
             .map { entry($0, context) }
         var keys: [SharePartitionKey] = []
         var added: Set<SharePartitionKey> = []
+        for id in mentionedOnce(groups.map(\.groupId)) {
+            let share: ShareGroup? = try? context.groups(of: id).shareGroup(id)
+            added.formUnion(share?.partitions.added(in: context.topicDirectory).keys(of: id) ?? [])
+        }
         for group in groups {
-            let share = try? context.groups(of: group.groupId).shareGroup(group.groupId)
-            added.formUnion(
-                share?.partitions.added(in: context.topicDirectory).keys(of: group.groupId) ?? [])
             for topic in group.topics where !topic.topicId.isZero {
                 keys += topic.partitions.map {
                     SharePartitionKey(

@@ -131,7 +131,9 @@ package enum Metadata: Api {
         var seen: Set<Asked> = []
         let entries =
             asked
-            .filter { seen.insert(Asked(name: $0.name, id: $0.topicId)).inserted }
+            .filter {
+                seen.insert(Asked(name: $0.topicId.isZero ? $0.name : nil, id: $0.topicId)).inserted
+            }
             .map { entry($0, table, reach) }
         if request.allowAutoTopicCreation { createMissing(entries, in: context) }
         return entries
@@ -139,6 +141,7 @@ package enum Metadata: Api {
 
     /// A topic as a request names it: each is answered once, however often it is named.
     private struct Asked: Hashable {
+        /// Nil beside an id, which alone decides what is answered.
         let name: String?
         let id: Uuid
     }
