@@ -65,10 +65,13 @@ import Testing
         unknown.topicId = Uuid(high: 1, low: 1)
         var named = byID
         named.name = ""
+        named.topicId = try world.create("u")
+        var alias = byID
+        alias.name = "other"
         let response = try world.ask(Metadata.self, version: 12) {
-            $0.topics = [byID, unknown, named]
+            $0.topics = [byID, unknown, named, alias]
         }
-        #expect(response.topics.map(\.name) == ["t", nil, "t"])
+        #expect(response.topics.map(\.name) == ["t", nil, "u"])
         #expect(response.topics.map(\.errorCode) == [0, 100, 0])
         let old = try world.ask(Metadata.self, version: 11) { $0.topics = [byID] }
         #expect(old.topics.map(\.errorCode) == [42])
