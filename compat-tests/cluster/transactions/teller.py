@@ -153,7 +153,7 @@ class KafkaPython:
         client.await_ready = is_ready
 
     def begin_service(self):
-        # One that joins before it knows the partitions may lose its assignment (docs/explanation/groups.md).
+        # One that joins before it knows the partitions may lose its assignment (docs/how-to/consumers.md).
         self.consumer.partitions_for_topic(TRANSFERS)
         self.producer.init_transactions()
 

@@ -12,9 +12,10 @@ GUIDES = Path(ROOT, "docs/how-to")
 # The guides that this file does not run, by the reason.
 ELSEWHERE = {
     "procedures/test_runbooks.py runs the whole page": "runbooks backups lost-disks upgrades add-and-remove-brokers",
+    "test_applications.py runs the whole page": "applications consumers transactions queues schemas",
     "test_ten_tests.py runs the whole page": "ten-tests",
     "needs a package, a container engine or Kubernetes": "installation containers helm helm-access helm-runbooks",
-    "needs another server, or a JVM": "flink spark junit streams kerberos lake-catalog replacing-kafka amazon-msk",
+    "needs another server, or a JVM": "flink spark junit kerberos lake-catalog replacing-kafka amazon-msk",
 }
 # What differs from run to run: ids, times, who leads, and how far the others are behind.
 VARYING = [
