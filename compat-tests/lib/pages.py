@@ -139,8 +139,11 @@ class Page:
                     print(part[3:], flush=True)
         finally:
             if rewrites:
-                blocks = [[part] if isinstance(part, str) else [f"$ {part.line}", *part.output] for part in self.parts]
-                self.path.write_text("".join(f"{line}\n" for block in blocks for line in block))
+                self.save()
+
+    def save(self) -> None:
+        blocks = [[part] if isinstance(part, str) else [f"$ {part.line}", *part.output] for part in self.parts]
+        self.path.write_text("".join(f"{line}\n" for block in blocks for line in block))
 
     def essence(self, lines: list[str]) -> list[str]:
         """Nodes that start together are ready in any order."""

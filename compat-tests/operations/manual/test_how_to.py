@@ -11,7 +11,8 @@ pytestmark = pytest.mark.smoke
 GUIDES = Path(ROOT, "docs/how-to")
 # The guides that this file does not run, by the reason.
 ELSEWHERE = {
-    "procedures/test_runbooks.py runs the whole page": "runbooks backups lost-disks upgrades add-and-remove-brokers",
+    "procedures/test_runbooks.py runs the whole page":
+        "clusters backups lost-disks upgrades add-and-remove-brokers production object-stores diskless",
     "test_ten_tests.py runs the whole page": "ten-tests",
     "needs a package, a container engine or Kubernetes": "installation containers helm helm-access helm-runbooks",
     "needs another server, or a JVM": "flink spark junit streams kerberos lake-catalog replacing-kafka amazon-msk",

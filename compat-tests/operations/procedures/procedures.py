@@ -1,4 +1,4 @@
-"""The procedures of docs/how-to/runbooks.md and docs/how-to/operations.md, with the mishaps that call for them.
+"""The procedures of the manual for clusters, disks, backups and running a broker, with the mishaps that call for them.
 
 Each begins with a healthy cluster. Between its steps it waits only for what the manual names: the ready line,
 `strom cluster status` and the probe. Waits for clients are checks: they say that the cluster serves meanwhile.
