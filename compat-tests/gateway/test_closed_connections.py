@@ -30,7 +30,7 @@ def test_each_client_is_logged_once_and_each_connection_is_counted():
             counts = dict(re.findall(r'^strom_connections_closed_total\{reason="(.*)"\} (\d+)', answer.read().decode(), re.M))
         assert {reason: count for reason, count in counts.items() if count != "0"} == {
             "unsupported-version": "4", "unsupported-request": "1", "malformed": "1", "request-size": "1"}
-        page = Path(ROOT, "docs/reference/closed-connections.md").read_text()
+        page = Path(ROOT, "docs/how-to/operations.md").read_text().split("## Closed connections")[1]
         assert [reason for reason in counts if f"`{reason}`" not in page] == []
 
         assert api.broker.says("reason=request-size")

@@ -13,8 +13,9 @@ GUIDES = Path(ROOT, "docs/how-to")
 ELSEWHERE = {
     "procedures/test_runbooks.py runs the whole page": "runbooks backups lost-disks upgrades add-and-remove-brokers",
     "test_ten_tests.py runs the whole page": "ten-tests",
-    "needs a package, a container engine or Kubernetes": "installation containers helm helm-access helm-runbooks",
-    "needs another server, or a JVM": "flink spark junit streams kerberos lake-catalog replacing-kafka amazon-msk",
+    "needs a package, a container engine or Kubernetes": "installation containers helm",
+    "needs another server, or a JVM": "flink spark junit streams lake-catalog replacing-kafka amazon-msk",
+    "test_running.py runs the whole page": "tls security operations opentelemetry",
 }
 # What differs from run to run: ids, times, who leads, and how far the others are behind.
 VARYING = [

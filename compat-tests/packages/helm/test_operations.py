@@ -1,4 +1,4 @@
-"""The runbooks of docs/how-to/helm-runbooks.md, under load."""
+"""The procedures of docs/how-to/helm.md, under load."""
 
 import re
 import signal
@@ -252,7 +252,8 @@ def test_two_of_three_volumes_are_lost(release):
     release.wait(lambda: sum("waiting for the cluster" in pod.log() for pod in nodes(release)) == 3, "all pods wait")
     assert not any(pod.is_ready for pod in nodes(release))
     lose_volumes()
-    manifest = (ROOT / "docs/how-to/helm-runbooks.md").read_text().split("```yaml")[1].split("```")[0]
+    section = (ROOT / "docs/how-to/helm.md").read_text().split("### Most volumes are lost")[1]
+    manifest = section.split("```yaml")[1].split("```")[0]
     release.api("POST", f"{release.base}/pods", yaml.safe_load(manifest))
     release.wait(lambda: "node 2 is the only voter now" in release.pods["recover"].log(), "the node is recovered")
     release.roll_out()

@@ -1,0 +1,21 @@
+"""Types all examples of the pages on securing and monitoring a broker, and compares the output."""
+
+from pathlib import Path
+
+import pytest
+from lib.pages import Page
+from lib.reader import readers_shell
+from lib.strom import ROOT
+
+pytestmark = pytest.mark.smoke
+PAGES = ["how-to/tls", "how-to/security", "how-to/operations", "how-to/opentelemetry", "reference/http"]
+# The cluster's id differs from run to run.
+VARYING = [(r"cluster=[\w-]{22}", "cluster=ID")]
+
+
+@pytest.mark.parametrize("name", PAGES)
+def test_all_examples_of_a_page_work(name: str) -> None:
+    page = Page(Path(ROOT, f"docs/{name}.md"), VARYING, repeated="^strom cluster status")
+    assert page.command_count, "the page has no example"
+    with readers_shell() as shell:
+        page.run(shell)
