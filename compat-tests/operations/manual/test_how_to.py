@@ -13,9 +13,11 @@ GUIDES = Path(ROOT, "docs/how-to")
 ELSEWHERE = {
     "procedures/test_runbooks.py runs the whole page":
         "clusters backups lost-disks upgrades add-and-remove-brokers production object-stores diskless",
+    "test_applications.py runs the whole page": "applications consumers transactions queues schemas",
+    "test_running.py runs the whole page": "tls security operations opentelemetry",
     "test_ten_tests.py runs the whole page": "ten-tests",
-    "needs a package, a container engine or Kubernetes": "installation containers helm helm-access helm-runbooks",
-    "needs another server, or a JVM": "flink spark junit streams kerberos lake-catalog",
+    "needs a package, a container engine or Kubernetes": "installation containers helm",
+    "needs another server, or a JVM": "flink spark junit lake-catalog",
 }
 # What differs from run to run: ids, times, who leads, and how far the others are behind.
 VARYING = [
