@@ -57,10 +57,10 @@ extension Draft {
         guard let before = topic.anyPartition(index) else {
             return Answer(index, .unknownTopicOrPartition)
         }
-        if let pointer = wanted.tierPointer {
+        if wanted.tierPointer != nil || wanted.onlyRaisesEpoch {
             let error =
                 wanted.validationError(aboutEpochsOf: before, ledBy: leader)
-                ?? setTier(pointer, of: index, in: topic, from: before)
+                ?? alterBesideInSync(wanted, of: topic, from: before)
             return error.map { Answer(index, $0) }
                 ?? Answer(index, image.topics[topic.id]?.anyPartition(index) ?? before)
         }
@@ -88,6 +88,21 @@ extension Draft {
         // The broker that asks may have resigned, or the end of a reassignment may take the lead from it.
         guard next.leader == leader else { return Answer(index, .newLeaderElected) }
         return Answer(index, image.topics[topic.id]?.anyPartition(index) ?? next)
+    }
+
+    /// Sets the tier pointer, or raises the partition epoch alone.
+    private mutating func alterBesideInSync(
+        _ wanted: Wanted, of topic: TopicImage, from before: PartitionImage
+    ) -> ErrorCode? {
+        if let pointer = wanted.tierPointer {
+            return setTier(pointer, of: wanted.partitionIndex, in: topic, from: before)
+        }
+        // If the batch is full, the leader asks again.
+        guard room > 0 else { return .operationNotAttempted }
+        add(
+            .partitionChange(
+                PartitionChangeRecord(partitionId: wanted.partitionIndex, topicId: topic.id)))
+        return nil
     }
 }
 

@@ -75,6 +75,8 @@ extension Replica {
         package let members: [InSyncSet.Member]
         package let recoveryState: Int8
         package let hasLeaderAcks: Bool
+        /// It asks for the present state in a new partition epoch, so that no late copy of an earlier proposal is accepted.
+        package var onlyRaisesEpoch: Bool = false
     }
 
     /// Decides which change of the in-sync set is due; nil for none.
@@ -92,18 +94,23 @@ extension Replica {
             else { return (nil, []) }
             let awaitsSync: Bool = state.endAfterSync != nil
             let wantsMark: Bool = state.leaderAcks.isWanted(at: now)
-            if state.inSync.proposal == nil,
-                let set = state.successors
-                    ?? state.dueInSyncSet(maxLagMs: maxLagMs, now: now, isEligible)
-                    ?? (wantsMark == state.leaderAcks.isStored ? nil : state.inSync.members)
+            if state.inSync.proposal != nil {
+                state.inSync.repeatProposal()
+            } else if let set = state.successors
+                ?? state.dueInSyncSet(maxLagMs: maxLagMs, now: now, isEligible)
+                ?? (wantsMark == state.leaderAcks.isStored ? nil : state.inSync.members)
             {
                 state.leaderAcks.isProposed = wantsMark
                 state.inSync.propose(set, highWatermark: state.highWatermark)
             }
             guard let members = state.inSync.proposal else { return (nil, []) }
+            let isRevoked: Bool = state.inSync.stage == .revoked
             let proposal: InSyncProposal = InSyncProposal(
                 leaderEpoch: state.leaderEpoch, partitionEpoch: state.inSync.partitionEpoch,
-                members: members, recoveryState: 0, hasLeaderAcks: state.leaderAcks.isProposed)
+                members: isRevoked ? state.inSync.members.map { ($0, -1) } : members,
+                recoveryState: 0,
+                hasLeaderAcks: isRevoked ? state.leaderAcks.isStored : state.leaderAcks.isProposed,
+                onlyRaisesEpoch: isRevoked)
             // The sync alone commits nothing now, so readers do not wait for it beyond their own time.
             return (proposal, awaitsSync ? state.takeWatchers() : [])
         }
@@ -146,13 +153,16 @@ extension Replica {
             switch answer {
             case .confirmed(let members, let epoch):
                 // A proposal that changes nothing gets no new partition epoch, so it is withdrawn explicitly. That
-                // happens if the image still shows a recovery that is over.
+                // happens if the image still shows a recovery that is over, or the controller cannot raise the epoch alone.
                 if epoch == proposal.partitionEpoch { state.inSync.withdrawProposal() }
                 state.inSync.confirm(members, partitionEpoch: epoch)
                 state.leaderAcks.isStored = proposal.hasLeaderAcks
                 return (
                     nil, state.advance() + state.takeFollowerWatchers() + state.takeClientWatchers()
                 )
+            case .rejected where state.inSync.stage != .sent:
+                state.inSync.revokeProposal()
+                return (proposal.onlyRaisesEpoch ? .withNextImage : .now, [])
             case .rejected:
                 // The follower is not woken, so the time until its next fetch is the back-off.
                 state.inSync.withdrawProposal(asRejected: true)

@@ -183,4 +183,16 @@ import Testing
         #expect(
             code(try alter(world, inSync: [3]) { $0.leaderRecoveryState = 1 }) == .invalidRequest)
     }
+
+    @Test func `a leader that raises the partition epoch makes its late proposal invalid`() throws {
+        let world = try MemberWorld(brokers: 1...2)
+        try world.create("t", on: [[1, 2]])
+        let epoch = try alter(world, inSync: [1]).partitionEpoch
+        let raised = try alter(world, inSync: [1]) { $0.onlyRaisesEpoch = true }
+        #expect(raised.partitionEpoch == epoch + 1)
+        #expect(raised.leaderEpoch == 0)
+        #expect(raised.isr == [1])
+        let late = try alter(world, inSync: [1, 2]) { $0.partitionEpoch = epoch }
+        #expect(code(late) == .invalidUpdateVersion)
+    }
 }

@@ -104,4 +104,36 @@ import Testing
         let later = now.advanced(byMilliseconds: 15_000)
         #expect(leader.proposeInSync(maxLagMs: 1, now: later, isEligible: { _ in true }) == nil)
     }
+
+    @Test
+    func `a follower whose proposal may still arrive must have all records until the epoch rises`()
+        throws
+    {
+        let (world, leader, now) = caughtUp()
+        _ = leader.proposeInSync(maxLagMs: 1, now: now) { _ in true }
+        let repeated = try #require(leader.proposeInSync(maxLagMs: 1, now: now) { _ in true })
+        #expect(leader.answer(.rejected, to: repeated) == .now)
+        try world.append("a", to: 1)
+        world.settle([1])
+        #expect(leader.status.highWatermark == .zero)
+        let fence = try #require(leader.proposeInSync(maxLagMs: 1, now: now) { _ in true })
+        #expect(fence.onlyRaisesEpoch)
+        #expect(fence.members.map(\.id) == [1])
+        #expect(leader.answer(.rejected, to: fence) == .withNextImage)
+        #expect(leader.status.highWatermark == .zero)
+        _ = leader.answer(.confirmed([1], partitionEpoch: fence.partitionEpoch + 1), to: fence)
+        #expect(leader.status.highWatermark == leader.status.endOffset)
+    }
+
+    @Test func `a controller that cannot raise the epoch alone does not hold up commits`() throws {
+        let (world, leader, now) = caughtUp()
+        _ = leader.proposeInSync(maxLagMs: 1, now: now) { _ in true }
+        let repeated = try #require(leader.proposeInSync(maxLagMs: 1, now: now) { _ in true })
+        _ = leader.answer(.rejected, to: repeated)
+        try world.append("a", to: 1)
+        world.settle([1])
+        let fence = try #require(leader.proposeInSync(maxLagMs: 1, now: now) { _ in true })
+        _ = leader.answer(.confirmed([1], partitionEpoch: fence.partitionEpoch), to: fence)
+        #expect(leader.status.highWatermark == leader.status.endOffset)
+    }
 }

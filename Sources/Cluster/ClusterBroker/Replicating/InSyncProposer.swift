@@ -189,7 +189,7 @@ extension AlterPartitionRequest {
                 leaderEpoch: proposal.leaderEpoch.rawValue,
                 leaderRecoveryState: proposal.recoveryState,
                 partitionEpoch: proposal.partitionEpoch,
-                hasLeaderAcks: proposal.hasLeaderAcks
+                hasLeaderAcks: proposal.hasLeaderAcks, onlyRaisesEpoch: proposal.onlyRaisesEpoch
             )
             partition.newIsrWithEpochs = proposal.members.map { id, memberEpoch in
                 Topics.Partitions.NewIsrWithEpochs(

@@ -8,6 +8,9 @@ import Syscalls
 ///
 /// A follower joins only on the evidence of a recent fetch, made after the partition's last change. Its earlier
 /// progress proves nothing: it may have been removed because its disk or its process failed.
+///
+/// A request without an answer may still reach the controller, so the rejection of its repetition decides nothing. Such a
+/// proposal counts until the partition epoch has risen, which makes every copy of it invalid.
 package struct InSyncSet: Sendable {
     /// The brokers that the controller has confirmed, this one included.
     private(set) var members: [Int32] = []
@@ -15,6 +18,8 @@ package struct InSyncSet: Sendable {
     private(set) var partitionEpoch: Int32 = -1
     /// The set that the controller was asked for.
     private(set) var proposal: [Member]?
+    /// How far ``proposal`` has got; it has no meaning without one.
+    private(set) var stage: Stage = .sent
     var followers: [Follower] = []
     /// So many members must remain when a slow one leaves; nil where none leaves for that.
     var floor: Int?
@@ -25,6 +30,15 @@ package struct InSyncSet: Sendable {
 
     /// A broker of a proposal, with the incarnation in which it has fetched; -1 for the leader.
     package typealias Member = (id: Int32, epoch: Int64)
+
+    /// What is known of a proposal.
+    enum Stage {
+        case sent
+        /// It was sent again, and an earlier copy may still be under way.
+        case repeated
+        /// It was rejected after a repetition, and waits for the next partition epoch.
+        case revoked
+    }
 
     /// What a leader knows of another broker that holds the partition.
     struct Follower {
@@ -258,7 +272,16 @@ package struct InSyncSet: Sendable {
                 members.contains($0) || canJoin($0, highWatermark: highWatermark, epochStart: .zero)
             }, "a broker is proposed for an in-sync set without the committed records")
         proposal = set.map { id in (id, followers.first { $0.id == id }?.brokerEpoch ?? -1) }
+        stage = .sent
     }
+
+    /// Notes that the proposal is sent once more.
+    mutating func repeatProposal() {
+        if stage == .sent { stage = .repeated }
+    }
+
+    /// Gives up a proposal that was repeated; its members must have all records until the partition epoch rises.
+    mutating func revokeProposal() { stage = .revoked }
 
     /// The controller has answered, and keeps the set that it had; who was to join must fetch again.
     mutating func withdrawProposal(asRejected isRejected: Bool = false) {

@@ -71,10 +71,11 @@ package struct AlterPartitionRequest: RequestMessage {
             package var partitionEpoch: Int32 = 0
             package var tierPointer: [UInt8]? = nil
             package var hasLeaderAcks: Bool = false
+            package var onlyRaisesEpoch: Bool = false
 
             package init() {}
 
-            package init(partitionIndex: Int32 = 0, leaderEpoch: Int32 = 0, newIsr: [Int32] = [], newIsrWithEpochs: [NewIsrWithEpochs] = [], leaderRecoveryState: Int8 = 0, partitionEpoch: Int32 = 0, tierPointer: [UInt8]? = nil, hasLeaderAcks: Bool = false) {
+            package init(partitionIndex: Int32 = 0, leaderEpoch: Int32 = 0, newIsr: [Int32] = [], newIsrWithEpochs: [NewIsrWithEpochs] = [], leaderRecoveryState: Int8 = 0, partitionEpoch: Int32 = 0, tierPointer: [UInt8]? = nil, hasLeaderAcks: Bool = false, onlyRaisesEpoch: Bool = false) {
                 self.partitionIndex = partitionIndex
                 self.leaderEpoch = leaderEpoch
                 self.newIsr = newIsr
@@ -83,6 +84,7 @@ package struct AlterPartitionRequest: RequestMessage {
                 self.partitionEpoch = partitionEpoch
                 self.tierPointer = tierPointer
                 self.hasLeaderAcks = hasLeaderAcks
+                self.onlyRaisesEpoch = onlyRaisesEpoch
             }
 
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
@@ -101,6 +103,7 @@ package struct AlterPartitionRequest: RequestMessage {
                     switch tag {
                     case 10000: tierPointer = reader.optionalBytes(true, nullable: true)
                     case 10032: hasLeaderAcks = reader.bool()
+                    case 10033: onlyRaisesEpoch = reader.bool()
                     default: break
                     }
                 }
@@ -126,6 +129,11 @@ package struct AlterPartitionRequest: RequestMessage {
                 if hasLeaderAcks {
                     writer.begin(10032, &tags)
                     writer.bool(hasLeaderAcks)
+                    writer.end(&tags)
+                }
+                if onlyRaisesEpoch {
+                    writer.begin(10033, &tags)
+                    writer.bool(onlyRaisesEpoch)
                     writer.end(&tags)
                 }
             }
