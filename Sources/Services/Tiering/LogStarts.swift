@@ -31,7 +31,7 @@ final class LogStarts: Sendable {
                 starts.withLock { $0[folder] = status.startOffset }
             } else {
                 let partition = TopicPartition(topic: topic.name, partition: folder.partition)
-                questions.add(folder, partition, image)
+                questions.add(folder, partition, of: topic.id, image)
             }
         }
         questions.ask(from: broker) { [self] question, start in

@@ -88,9 +88,9 @@ struct PartitionEnds: Sendable {
     ) {
         var times: [TopicPartition: Int64] = [:]
         for each in partitions { times[each] = image.topics[each.topic].flatMap { timesMs[$0.id] } }
-        list(partitions, at: [:], leader) { [times] ends in
+        list(partitions, at: [:], leader, in: image) { [times] ends in
             guard !times.isEmpty else { return then(ends) }
-            list(Set(times.keys), at: times, leader) { found in
+            list(Set(times.keys), at: times, leader, in: image) { found in
                 var all: [TopicPartition: Int64] = ends
                 for each in times.keys {
                     all[each] = found[each].flatMap { $0 < 0 ? ends[each] : $0 }
@@ -103,7 +103,7 @@ struct PartitionEnds: Sendable {
     /// A partition without a record from its time on gets -1.
     private func list(
         _ partitions: Set<TopicPartition>, at times: [TopicPartition: Int64], _ leader: Int32,
-        then: @escaping @Sendable ([TopicPartition: Int64]) -> Void
+        in image: MetadataImage, then: @escaping @Sendable ([TopicPartition: Int64]) -> Void
     ) {
         var request: ListOffsetsRequest = .init(replicaId: -1)
         request.topics = partitions.sorted().map { each in
@@ -111,6 +111,7 @@ struct PartitionEnds: Sendable {
             let asked: ListOffsetsRequest.Topics.Partitions = .init(
                 partitionIndex: each.partition.rawValue, timestamp: times[each] ?? -1)
             topic.name = each.topic
+            topic.topicId = image.topics[each.topic]?.id ?? .zero
             topic.partitions = [asked]
             return topic
         }

@@ -34,7 +34,7 @@ final class FullFollowers: Sendable {
             defer { starts = [] }
             return starts
         }
-        for ((replica, _, epoch), start) in known {
+        for ((replica, _, _, epoch), start) in known {
             guard let position = replica.fetchPosition(in: epoch), position.startOffset < start
             else { continue }
             // What fails is tried again with the next answer.
@@ -56,7 +56,7 @@ final class FullFollowers: Sendable {
                     .anyPartition(replica.partition.partition.rawValue),
                 partition.hasLeader, !partition.isr.contains(core.nodeID)
             else { continue }
-            queries.add(replica, replica.partition, partition)
+            queries.add(replica, replica.partition, of: replica.topicID, partition)
             awaited.withLock { $0 += 1 }
         }
         queries.ask(from: core) { [starts, awaited] question, start in

@@ -1,3 +1,4 @@
+package import Bytes
 package import ClusterMetadata
 import ClusterPeers
 import ClusterReplication
@@ -10,7 +11,9 @@ package import LogEngine
 /// The caller knows each partition by a subject of its own, such as its replica.
 package struct LeaderStarts<Subject: Sendable> {
     /// A partition, and the epoch of its leader.
-    package typealias Query = (subject: Subject, partition: TopicPartition, epoch: LeaderEpoch)
+    package typealias Query = (
+        subject: Subject, partition: TopicPartition, topicID: Uuid, epoch: LeaderEpoch
+    )
 
     private var queries: [Int32: [Query]] = [:]
 
@@ -18,9 +21,9 @@ package struct LeaderStarts<Subject: Sendable> {
 
     /// Partitions are added in their order.
     package mutating func add(
-        _ subject: Subject, _ partition: TopicPartition, _ image: PartitionImage
+        _ subject: Subject, _ partition: TopicPartition, of topicID: Uuid, _ image: PartitionImage
     ) {
-        queries[image.leader, default: []].append((subject, partition, image.leaderEpoch))
+        queries[image.leader, default: []].append((subject, partition, topicID, image.leaderEpoch))
     }
 
     /// Sends one request to each leader.
@@ -31,7 +34,8 @@ package struct LeaderStarts<Subject: Sendable> {
         from broker: BrokerCore, answered: @escaping @Sendable (Query, Offset?) -> Void
     ) {
         for (leader, asked) in queries.sorted(by: { $0.key < $1.key }) {
-            let request = ListOffsetsRequest(startsOf: asked.map { ($0.partition, $0.epoch) })
+            let request = ListOffsetsRequest(
+                startsOf: asked.map { ($0.partition, $0.topicID, $0.epoch) })
             broker.askBroker(leader, request, over: .copies, minimumVersion: 4) { response in
                 let starts = response?.offsets ?? [:]
                 for question in asked { answered(question, starts[question.partition]) }

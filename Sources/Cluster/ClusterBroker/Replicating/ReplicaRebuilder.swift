@@ -62,7 +62,7 @@ final class ReplicaRebuilder: Sendable {
                 broker.storage.assignments.withLock { $0.note(.lostDirectory, of: key) }
             case nil, .confirmed?:
                 stages.withLock { $0[key] = .asking }
-                queries.add(replica, replica.partition, partition)
+                queries.add(replica, replica.partition, of: key.topic, partition)
             case .asking?, .givenUp?, .replaced?: break
             }
         }

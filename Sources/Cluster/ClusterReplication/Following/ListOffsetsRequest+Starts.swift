@@ -1,15 +1,16 @@
+package import Bytes
 package import KafkaMessages
 package import KafkaProtocol
 package import LogEngine
 
 extension ListOffsetsRequest {
     /// Asks the leader of these epochs where its logs begin.
-    package init(startsOf asked: [(partition: TopicPartition, epoch: LeaderEpoch)]) {
+    package init(startsOf asked: [(partition: TopicPartition, topicID: Uuid, epoch: LeaderEpoch)]) {
         self.init()
         replicaId = -1
-        for (each, epoch) in asked {
+        for (each, id, epoch) in asked {
             if topics.last?.name != each.topic {
-                topics.append(Topics(name: each.topic))
+                topics.append(Topics(name: each.topic, topicId: id))
             }
             let partition: Topics.Partitions = .init(
                 partitionIndex: each.partition.rawValue, currentLeaderEpoch: epoch.rawValue,

@@ -208,7 +208,7 @@ extension ReplicaFetcher: FetchReceiver {
         else { return }
         let replica = followed.replica
         context.network.send(
-            ListOffsetsRequest(startsOf: [(replica.partition, followed.epoch)]),
+            ListOffsetsRequest(startsOf: [(replica.partition, replica.topicID, followed.epoch)]),
             over: ConnectionKey(to: .node(leader), for: .copies), to: addresses,
             timeoutMs: context.settings.socketTimeoutMs, minimumVersion: 4
         ) { [weak self] result in

@@ -1,3 +1,4 @@
+import Bytes
 import ClusterBroker
 import ClusterMetadata
 import ClusterReplication
@@ -12,7 +13,7 @@ import Syscalls
 /// - v4: leader epochs (KIP-320)
 /// - v7: the record with the largest timestamp (KIP-734)
 /// - v8, v9, v11: the ends of the local and of the tiered log (KIP-405, KIP-1005, KIP-1023)
-/// - tagged fields of Strom: the ``Backlog`` of readers
+/// - tagged fields of Strom: the ``Backlog`` of readers, and the id by which a broker rules out another topic of the same name
 package enum ListOffsets: Api {
     package static let key = ApiKey.listOffsets
     package static let versions: ClosedRange<Int16> = 1...11
@@ -156,7 +157,8 @@ package enum ListOffsets: Api {
             let twice = Set(
                 asked.partitions.map(\.partitionIndex).filter { !seen.insert($0).inserted })
             seen = []
-            let image = context.image.topics[asked.name]
+            var image: TopicImage? = context.image.topics[asked.name]
+            if !asked.topicId.isZero, asked.topicId != image?.id { image = nil }
             topic.partitions = asked.partitions.compactMap { partition in
                 let index = partition.partitionIndex
                 guard seen.insert(index).inserted else { return nil }

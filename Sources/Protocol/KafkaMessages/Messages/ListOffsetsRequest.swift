@@ -55,26 +55,44 @@ package struct ListOffsetsRequest: RequestMessage {
     package struct Topics: Fields {
         package var name: String = ""
         package var partitions: [Partitions] = []
+        /// In versions 6+.
+        package var topicId: Uuid = .zero
 
         package init() {}
 
-        package init(name: String = "", partitions: [Partitions] = []) {
+        package init(name: String = "", partitions: [Partitions] = [], topicId: Uuid = .zero) {
             self.name = name
             self.partitions = partitions
+            self.topicId = topicId
         }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             let flexible = version >= 6
             name = reader.string(flexible)
             partitions = reader.structs(flexible, version)
-            reader.skipTags(flexible)
+            if flexible {
+                var tags = reader.tags()
+                while let tag = reader.next(&tags) {
+                    switch tag {
+                    case 10000: topicId = reader.uuid()
+                    default: break
+                    }
+                }
+            }
         }
 
         @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
             let flexible = version >= 6
             writer.string(name, flexible)
             writer.structs(partitions, flexible, version)
-            writer.noTags(flexible)
+            if flexible {
+                var tags = writer.tags()
+                if !topicId.isZero {
+                    writer.begin(10000, &tags)
+                    writer.uuid(topicId)
+                    writer.end(&tags)
+                }
+            }
         }
 
         /// What one of `partitions` holds.

@@ -134,4 +134,18 @@ import Testing
         #expect(!memory.endWork())
         #expect(ledger[.decompression] == 0)
     }
+
+    @Test func `a question with the id of another topic of the same name gets no offset`() throws {
+        let world = try ApiWorld()
+        let id = try world.create("t")
+        let codes = try [id, Uuid(high: 9, low: 9)].map { asked in
+            try world.ask(ListOffsets.self) { request in
+                request.replicaId = -1
+                request.topics = [
+                    .init(name: "t", partitions: [.init(timestamp: -1)], topicId: asked)
+                ]
+            }.topics[0].partitions[0].errorCode
+        }
+        #expect(codes == [0, ErrorCode.unknownTopicOrPartition.rawValue])
+    }
 }
