@@ -203,7 +203,7 @@ package final class DivergenceMonitor: Sendable {
             || configuration.definition.state.divergedKeys.isEmpty
         guard configuration.isKeyed else {
             if !configuration.definition.state.divergedKeys.isEmpty, isOwn {
-                broker.report(.divergedKeys(DivergedKeys()), of: topic.name)
+                broker.report(.divergedKeys(DivergedKeys()), of: topic.id)
             }
             return nil
         }
@@ -238,7 +238,7 @@ package final class DivergenceMonitor: Sendable {
             rawValue: topic.definition.partitioning.rawValue)
         if declared == nil, known.keyAudit != nil, let hash = known.forms.fittingPartitioners.first
         {
-            broker.report(.hash(hash), of: topic.name)
+            broker.report(.hash(hash), of: topic.id)
             return nil
         }
         begin(topic, on: broker, forReader: false)
@@ -281,7 +281,7 @@ package final class DivergenceMonitor: Sendable {
             if let form = result.flatMap({ StoredKeyForm(audited: $0.forms) }),
                 broker.image.topics[topic.id].map(broker.image.lacksKeyForm) == true
             {
-                broker.report(.keyForm(form.text), of: topic.name)
+                broker.report(.keyForm(form.text), of: topic.id)
             }
             update(topic.id) { $0.end(with: result, now: .now()) }
             state.wakeAll()

@@ -76,7 +76,7 @@ struct KeyAuditJob {
             broker.configuration(of: topic).definition.state.divergedKeys == keys
         }
         guard broker.image.usesOwnRecords, !isRecorded else { return }
-        broker.report(.divergedKeys(keys), of: topic.name)
+        broker.report(.divergedKeys(keys), of: topic.id)
         for _ in 0..<Self.reportWaitMs / 5 where !isRecorded && !broker.isStopping {
             Thread.sleep(milliseconds: 5)
         }

@@ -37,7 +37,7 @@ package final class KeyedTopics: Service {
     ) {
         if !configuration.definition.state.divergedKeys.isEmpty { watch.add(replica.topicID) }
         if configuration.definition.state.deletedRows?.pending != nil {
-            replacements.add(replica.topicID)
+            replacements.add(replica.topicID, in: image)
         }
         let topic: String = replica.partition.topic
         guard replica.partition.partition.rawValue == 0, partition.leader == nodeID else { return }

@@ -13,25 +13,24 @@ import Syscalls
 /// The leader of the transaction's first partition looks at the first record there. Unlike a coordinator, the log still
 /// tells the outcome after a restore, and when the transactional id is used again.
 final class PendingReplacements: Sendable {
-    private let topics: Lock<Set<Uuid>> = Lock([])
+    private let topics: ImageNotes<Uuid> = ImageNotes()
 
     /// Watches a topic until it has no pending replacement.
-    func add(_ topic: Uuid) { topics.withLock { _ = $0.insert(topic) } }
+    func add(_ topic: Uuid, in image: MetadataImage) { topics.add(topic, in: image) }
 
     /// Reports the replacements that have ended; it may wait for the disk.
     func settle(on broker: BrokerCore) {
-        for id in topics.withLock({ $0 }).sorted(by: { ($0.high, $0.low) < ($1.high, $1.low) }) {
-            let topic: TopicImage? = topics.withLock { watched in
-                let topic: TopicImage? = broker.image.topics[id]
-                if topic?.deletedRows.pending == nil { watched.remove(id) }
-                return topic
+        let image: MetadataImage = broker.image
+        for id in topics.keys(in: image).sorted() {
+            guard let topic = image.topics[id], let pending = topic.deletedRows.pending else {
+                topics.remove(id, in: image)
+                continue
             }
-            guard let topic, let pending = topic.deletedRows.pending,
-                let isCommitted = Self.isCommitted(pending, in: topic, on: broker)
-            else { continue }
+            guard let isCommitted = Self.isCommitted(pending, in: topic, on: broker) else {
+                continue
+            }
             broker.report(
-                .deletedRows(topic.deletedRows.settling(isCommitted: isCommitted), topicID: id),
-                of: topic.name)
+                .deletedRows(topic.deletedRows.settling(isCommitted: isCommitted)), of: id)
         }
     }
 

@@ -18,7 +18,8 @@ package enum UnmarkedTables {
     static func report(on broker: BrokerCore) {
         let image: MetadataImage = broker.image
         guard image.hasUnmarkedTables,
-            image.topics[SchemasTopic.name]?.partition(0)?.leader == broker.nodeID,
+            let stored = image.topics[SchemasTopic.name],
+            stored.partition(0)?.leader == broker.nodeID,
             let registry = broker.service(RegistryService.self)
         else { return }
         guard let schemas = registry.currentSchemas(on: broker) else {
@@ -29,10 +30,10 @@ package enum UnmarkedTables {
         for topic in image.topics.all where topic.mayBeUnmarkedTable && count < maxReports {
             guard let isTable = try? hasGeneratedSchema(topic.name, in: schemas) else { return }
             guard isTable else { continue }
-            broker.report(.unmarkedTable(keepsRetention: broker.namesRetention), of: topic.name)
+            broker.report(.unmarkedTable(keepsRetention: broker.namesRetention), of: topic.id)
             count += 1
         }
-        if count == 0 { broker.report(.allTablesMarked, of: SchemasTopic.name) }
+        if count == 0 { broker.report(.allTablesMarked, of: stored.id) }
     }
 
     /// Whether the subject of a topic shows that it is a created table.

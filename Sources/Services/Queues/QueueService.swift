@@ -146,7 +146,8 @@ package final class QueueService: Service {
             !TopicName.isInternal(replica.partition.topic)
         else { return }
         search.add(
-            PartitionKey(topic: replica.topicID, partition: replica.partition.partition.rawValue))
+            PartitionKey(topic: replica.topicID, partition: replica.partition.partition.rawValue),
+            in: image)
         guard !image.usesOwnRecords,
             partition.leaderRecoveryState == PartitionImage.isRecovering
         else { return }

@@ -8,14 +8,15 @@ package import Syscalls
 
 /// What a broker has found out about a topic, and the controller cannot see.
 ///
-/// It travels as an IncrementalAlterConfigs for a name that is no setting, and needs CLUSTER_ACTION.
+/// It travels as an IncrementalAlterConfigs for a name that is no setting, and needs CLUSTER_ACTION. It has the
+/// topic's id, so that it never reaches a later topic of the same name.
 package enum TopicReport: Sendable {
     /// The result of a key audit, so that every broker warns readers and every replica holds tombstones.
     case divergedKeys(DivergedKeys)
     /// A statement has registered the table's columns.
-    case declaredVersion(DeclaredVersion, topicID: Uuid)
+    case declaredVersion(DeclaredVersion)
     /// A statement has deleted rows, or a replacement has ended.
-    case deletedRows(DeletedRows, topicID: Uuid)
+    case deletedRows(DeletedRows)
     /// A hash that fits all keys of a created table.
     case hash(KeyPartitioner)
     /// The form that a table's first key has, or that all its keys have.
@@ -32,14 +33,16 @@ package enum TopicReport: Sendable {
     private static let keyFormName: String = "strom.report.key.form"
     private static let tableName: String = "strom.report.table"
 
-    fileprivate init?(name: String, value: String?) {
+    /// Sets `topicID` if the value has it.
+    fileprivate init?(name: String, value: String?, topicID: inout Uuid) {
         switch name {
         case TopicState.divergedKeysName: self = .divergedKeys(DivergedKeys(value))
         case Self.versionName:
             guard let halves = value?.split(separator: " ").map(String.init), halves.count == 2,
                 let id = Uuid(halves[0]), let version = DeclaredVersion(halves[1])
             else { return nil }
-            self = .declaredVersion(version, topicID: id)
+            self = .declaredVersion(version)
+            topicID = id
         case Self.hashName:
             guard let hash = value.flatMap(KeyPartitioner.init) else { return nil }
             self = .hash(hash)
@@ -53,12 +56,12 @@ package enum TopicReport: Sendable {
         }
     }
 
-    fileprivate func request(about topic: String) -> IncrementalAlterConfigsRequest {
+    func request(about topic: String, id: Uuid) -> IncrementalAlterConfigsRequest {
         let config: (name: String, value: String)
         switch self {
-        case .deletedRows(let rows, let id): return .init(storing: rows, of: topic, id: id)
+        case .deletedRows(let rows): return .init(storing: rows, of: topic, id: id)
         case .divergedKeys(let keys): config = (TopicState.divergedKeysName, keys.text ?? "0,0")
-        case .declaredVersion(let version, let id):
+        case .declaredVersion(let version):
             config = (Self.versionName, "\(id) \(version.text)")
         case .hash(let hash): config = (Self.hashName, hash.rawValue)
         case .keyForm(let text): config = (Self.keyFormName, text)
@@ -69,7 +72,7 @@ package enum TopicReport: Sendable {
         }
         let resource: IncrementalAlterConfigsRequest.Resources = .init(
             resourceType: ConfigResource.topic(topic).kind.rawValue, resourceName: topic,
-            configs: [.init(name: config.name, value: config.value)])
+            configs: [.init(name: config.name, value: config.value)], topicId: id)
         return .init(resources: [resource])
     }
 }
@@ -86,49 +89,54 @@ extension BrokerCore {
     }
 
     /// Asks the controller, once, to record a report; only the images tell whether it has.
-    package func report(_ report: TopicReport, of topic: String) {
+    ///
+    /// Nothing is reported of a topic that has been deleted.
+    package func report(_ report: TopicReport, of id: Uuid) {
+        guard let topic = image.topics[id]?.name else { return }
         guard !controller.isActive else {
-            _ = try? controller.record(report, of: topic, now: wallTime)
+            _ = try? controller.record(report, of: topic, id: id, now: wallTime)
             return
         }
-        askController(report.request(about: topic)) { _ in }
+        askController(report.request(about: topic, id: id)) { _ in }
     }
 }
 
 extension IncrementalAlterConfigsRequest {
-    /// Nil unless it is a broker's report about a topic.
-    package var topicReport: (topic: String, report: TopicReport)? {
+    /// Nil unless it is a broker's report about a topic; the id is zero if an older broker has left it out.
+    package var topicReport: (topic: String, id: Uuid, report: TopicReport)? {
         guard !validateOnly, resources.count == 1,
             resources[0].resourceType == ConfigResource.topic("").kind.rawValue
         else { return nil }
         if let (rows, id) = deletedRows {
-            return (resources[0].resourceName, .deletedRows(rows, topicID: id))
+            return (resources[0].resourceName, id, .deletedRows(rows))
         }
+        var id: Uuid = resources[0].topicId
         guard resources[0].configs.count == 1,
             let report = TopicReport(
-                name: resources[0].configs[0].name, value: resources[0].configs[0].value)
+                name: resources[0].configs[0].name, value: resources[0].configs[0].value,
+                topicID: &id)
         else { return nil }
-        return (resources[0].resourceName, report)
+        return (resources[0].resourceName, id, report)
     }
 }
 
 extension Controller {
     /// Keeps what a broker has reported, unless the metadata has changed so that it does not apply.
-    package func record(_ report: TopicReport, of topic: String, now: Timestamp)
+    package func record(_ report: TopicReport, of topic: String, id: Uuid, now: Timestamp)
         throws(ClusterError)
         -> Decision<ConfigResults>
     {
         try decide(now: now) { draft in
-            if draft.image.usesOwnRecords, let known = draft.image.topics[topic] {
+            if draft.image.usesOwnRecords, let known = draft.image.topics[topic],
+                id.isZero || id == known.id
+            {
                 switch report {
                 case .divergedKeys(let keys)
                 where known.definition.state.divergedKeys.text != keys.text:
                     draft.set(.divergedKeys(keys), of: known)
                 case .divergedKeys: break
-                case .declaredVersion(let version, let id):
-                    if id == known.id { draft.declare(version, of: known) }
-                case .deletedRows(let rows, let id):
-                    if id == known.id { draft.store(rows, of: known) }
+                case .declaredVersion(let version): draft.declare(version, of: known)
+                case .deletedRows(let rows): draft.store(rows, of: known)
                 case .hash(let hash): draft.imply(hash: hash.rawValue, for: known)
                 case .keyForm(let text): draft.note(keyForm: text, of: known)
                 case .uncheckedKeys: draft.noteUncheckedKeys(of: topic)

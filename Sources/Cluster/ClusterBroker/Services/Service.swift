@@ -30,7 +30,8 @@ package protocol Service: AnyObject, Sendable {
     /// Tells of a replica that was opened, or whose partition or settings have changed.
     ///
     /// The replica takes its new role after the call. The thread that publishes images calls it, so it must not wait.
-    /// At a start several threads call it at once, for different replicas.
+    /// At a start several threads call it at once, for different replicas. The image is not published yet, so
+    /// keep what a task must look at in ``ImageNotes``.
     func follow(
         _ replica: Replica, _ partition: PartitionImage, _ configuration: TopicConfiguration,
         in image: MetadataImage)

@@ -236,7 +236,7 @@ struct RowDeletion {
                 return true
             }
             guard due <= .now() else { return false }
-            call.broker.report(.deletedRows(new, topicID: topic.id), of: topic.name)
+            call.broker.report(.deletedRows(new), of: topic.id)
             due = Instant.now().advanced(byMilliseconds: Self.retryMs)
             return false
         }

@@ -76,8 +76,8 @@ struct TableChange {
         guard !isDryRun else { return JSON.null }
         guard
             try ValueSubject.declare(
-                version, after: table.configuration.definition.declaredVersion, of: topic,
-                id: table.topicID, call)
+                version, after: table.configuration.definition.declaredVersion,
+                of: table.topicID, call)
         else { return nil }
         try applySettings(onlyValidating: false)
         return version.version.map { JSON($0) } ?? .null

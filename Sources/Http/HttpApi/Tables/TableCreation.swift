@@ -212,7 +212,7 @@ struct TableCreation {
                     ? nil : "Run `strom table drop \(topic) --keep-lake` before you try again.")
         }
         if let declared {
-            _ = try ValueSubject.declare(declared, after: old, of: topic, id: id, call)
+            _ = try ValueSubject.declare(declared, after: old, of: id, call)
         }
         let subject: String = RecordPart.value.subject(of: topic)
         // The registry lets no version give a type to a member that an open object has allowed.

@@ -73,7 +73,7 @@ struct ValueSubject {
     ///
     /// The broker reports it as its own finding, because declaring columns needs only WRITE.
     static func declare(
-        _ version: RegisteredSchema, after old: DeclaredVersion?, of topic: String, id: Uuid,
+        _ version: RegisteredSchema, after old: DeclaredVersion?, of id: Uuid,
         _ call: ApiCall
     ) throws -> Bool {
         guard call.broker.image.clusterVersion >= ImpliedValues.clusterLevel,
@@ -85,7 +85,7 @@ struct ValueSubject {
         try call.awaitImage { image in
             present = image.topics[id]?.definition.declaredVersion
             if present == old, nextReport <= .now() {
-                call.broker.report(.declaredVersion(new, topicID: id), of: topic)
+                call.broker.report(.declaredVersion(new), of: id)
                 nextReport = Instant.now().advanced(byMilliseconds: retryMs)
             }
             return present != old

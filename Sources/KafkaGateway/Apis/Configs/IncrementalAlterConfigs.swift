@@ -43,9 +43,9 @@ package enum IncrementalAlterConfigs: Api {
                 return try context.broker.controller.recordLogout(
                     logout, now: context.loop.wallTime)
             }
-            if let (topic, report) = request.topicReport {
+            if let (topic, id, report) = request.topicReport {
                 return try context.broker.controller.record(
-                    report, of: topic, now: context.loop.wallTime)
+                    report, of: topic, id: id, now: context.loop.wallTime)
             }
             return try context.broker.controller.incrementalAlterConfigs(
                 changes.map {

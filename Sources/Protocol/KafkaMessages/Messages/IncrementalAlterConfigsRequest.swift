@@ -38,13 +38,16 @@ package struct IncrementalAlterConfigsRequest: RequestMessage {
         package var resourceType: Int8 = 0
         package var resourceName: String = ""
         package var configs: [Configs] = []
+        /// In versions 1+.
+        package var topicId: Uuid = .zero
 
         package init() {}
 
-        package init(resourceType: Int8 = 0, resourceName: String = "", configs: [Configs] = []) {
+        package init(resourceType: Int8 = 0, resourceName: String = "", configs: [Configs] = [], topicId: Uuid = .zero) {
             self.resourceType = resourceType
             self.resourceName = resourceName
             self.configs = configs
+            self.topicId = topicId
         }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
@@ -52,7 +55,15 @@ package struct IncrementalAlterConfigsRequest: RequestMessage {
             resourceType = reader.int8()
             resourceName = reader.string(flexible)
             configs = reader.structs(flexible, version)
-            reader.skipTags(flexible)
+            if flexible {
+                var tags = reader.tags()
+                while let tag = reader.next(&tags) {
+                    switch tag {
+                    case 10000: topicId = reader.uuid()
+                    default: break
+                    }
+                }
+            }
         }
 
         @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
@@ -60,7 +71,14 @@ package struct IncrementalAlterConfigsRequest: RequestMessage {
             writer.int8(resourceType)
             writer.string(resourceName, flexible)
             writer.structs(configs, flexible, version)
-            writer.noTags(flexible)
+            if flexible {
+                var tags = writer.tags()
+                if !topicId.isZero {
+                    writer.begin(10000, &tags)
+                    writer.uuid(topicId)
+                    writer.end(&tags)
+                }
+            }
         }
 
         /// What one of `configs` holds.

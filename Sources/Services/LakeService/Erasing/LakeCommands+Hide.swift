@@ -33,7 +33,7 @@ extension LakeCommands {
             guard new.fits else {
                 throw LakeError(.invalidRequest, "they lie in too many places between other rows")
             }
-            lake.broker.report(.deletedRows(new, topicID: topic.id), of: topic.name)
+            lake.broker.report(.deletedRows(new), of: topic.id)
             try await lake.runner.wait(during: lake.runner.next(Self.reportMs)) {
                 lake.broker.image.topics[topic.id]?.deletedRows.revision != old.revision
             }

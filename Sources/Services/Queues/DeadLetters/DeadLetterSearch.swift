@@ -12,11 +12,11 @@ import Syscalls
 final class DeadLetterSearch: Sendable {
     private struct State {
         weak var broker: LocalBroker?
-        var partitions: Set<PartitionKey> = []
         var isAsking: Bool = false
     }
 
     private let state: Lock<State> = Lock(State())
+    private let noted: ImageNotes<PartitionKey> = ImageNotes()
 
     /// Bounds the calls that are under way, unless there are more groups.
     private static let maxCalls: Int = 500
@@ -24,28 +24,21 @@ final class DeadLetterSearch: Sendable {
     func attach(to broker: LocalBroker) { state.withLock { $0.broker = broker } }
 
     /// Notes a partition that this broker leads.
-    func add(_ partition: PartitionKey) { state.withLock { _ = $0.partitions.insert(partition) } }
+    func add(_ partition: PartitionKey, in image: MetadataImage) { noted.add(partition, in: image) }
 
     /// Asks about the next partitions; `open` gets each share partition that has state, and returns false to be called again.
     func proceed(_ open: @escaping @Sendable (SharePartitionKey, LocalBroker) -> Bool) {
-        guard
-            let broker = state.withLock({ $0.isAsking || $0.partitions.isEmpty ? nil : $0.broker }),
+        guard !noted.isEmpty, let broker = state.withLock({ $0.isAsking ? nil : $0.broker }),
             broker.core.isServing
         else { return }
         let image: MetadataImage = broker.image
         let groups: [String] =
             image.topics[TopicName.shareGroupState] == nil ? [] : image.groupsWithDeadLetters
-        let partitions: [PartitionKey] = state.withLock { state in
-            guard !groups.isEmpty else {
-                state.partitions = []
-                return []
-            }
-            let next = Array(state.partitions.sorted().prefix(max(1, Self.maxCalls / groups.count)))
-            state.partitions.subtract(next)
-            state.isAsking = true
-            return next
+        var partitions: [PartitionKey] = noted.keys(in: image)
+        if !groups.isEmpty {
+            partitions = Array(partitions.sorted().prefix(max(1, Self.maxCalls / groups.count)))
         }
-        guard !partitions.isEmpty else { return }
+        for partition in partitions { noted.remove(partition, in: image) }
         let keys: [SharePartitionKey] = partitions.filter {
             image.topics[partition: $0]?.leader == broker.nodeID
         }
@@ -55,7 +48,8 @@ final class DeadLetterSearch: Sendable {
                     groupID: $0, topicID: partition.topic, partition: partition.partition)
             }
         }
-        guard !keys.isEmpty else { return state.withLock { $0.isAsking = false } }
+        guard !keys.isEmpty else { return }
+        state.withLock { $0.isAsking = true }
         broker.shareStates.ask(all: keys.map { ShareStateCall(.summarize, $0) }) {
             [self, weak broker] answers in
             for (key, answer) in zip(keys, answers) {
@@ -64,7 +58,9 @@ final class DeadLetterSearch: Sendable {
                     answer.code == .none
                     ? answer.state.startOffset < 0 || open(key, broker)
                     : answer.code != .coordinatorNotAvailable
-                if !isDone { add(PartitionKey(topic: key.topicID, partition: key.partition)) }
+                if !isDone {
+                    add(PartitionKey(topic: key.topicID, partition: key.partition), in: image)
+                }
             }
             state.withLock { $0.isAsking = false }
         }

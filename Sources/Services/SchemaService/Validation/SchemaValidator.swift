@@ -125,10 +125,10 @@ package final class SchemaValidator: Sendable {
                 case .paused: add(attempt, atFront: true)
                 case .large: add(attempt)
                 case .keyForm(let form):
-                    withExtendedLifetime(broker) { store(form, of: check.topicName, for: attempt) }
+                    withExtendedLifetime(broker) { store(form, of: check.topicID, for: attempt) }
                 case .uncheckedKeys:
                     withExtendedLifetime(broker) {
-                        report(.uncheckedKeys, of: check.topicName, for: attempt) {
+                        report(.uncheckedKeys, of: check.topicID, for: attempt) {
                             [table = check.topicName, attempt] in
                             $0.overrides(of: .topic(table))[UncheckedKeys.name] == nil
                                 ? nil : attempt
@@ -196,7 +196,7 @@ package final class SchemaValidator: Sendable {
     /// Proposes a form for a table's keys, and has the batch judged again by the form that the controller then has.
     ///
     /// No key is acknowledged before its form is stored, so of two first writers that differ, one is refused.
-    private func store(_ form: String, of table: String, for attempt: Attempt) {
+    private func store(_ form: String, of table: Uuid, for attempt: Attempt) {
         report(.keyForm(form), of: table, for: attempt) { image in
             var next: Attempt = attempt
             next.keyForm = image.topics[table]?.definition.keyForm
@@ -207,7 +207,7 @@ package final class SchemaValidator: Sendable {
 
     /// Repeats a report to the controller until `next` finds its effect in the metadata, and goes on with the attempt that it returns.
     private func report(
-        _ report: TopicReport, of table: String, for attempt: Attempt,
+        _ report: TopicReport, of table: Uuid, for attempt: Attempt,
         until next: @escaping @Sendable (MetadataImage) -> Attempt?
     ) {
         let end: Instant = attempt.start.advanced(byMilliseconds: Self.timeoutMs)
