@@ -1,6 +1,7 @@
 package import ClusterMetadata
 package import ClusterReplication
 package import KafkaProtocol
+import LogEngine
 import Scheduling
 package import Syscalls
 
@@ -24,8 +25,13 @@ package protocol CoordinatedPartition: AnyObject, Sendable {
 
 /// The partitions of a coordinator's topic that this broker leads.
 ///
-/// A partition is added and loaded when the broker becomes its leader, and dropped when the leadership ends. The
-/// constraint to ``CoordinatedPartition`` is on the extension: on the class, it would make the runtime search all
+/// A partition is added and loaded when the broker becomes its leader, and dropped when the leadership ends.
+///
+/// That happens before the image is published, so a caller may still have an older one. It can lack topics that the last
+/// leader has stored state for. Whoever compares the state with an image therefore gets the partition through
+/// ``isCurrent(_:for:)`` or ``all(in:)``: an image with this leader's epoch has all that earlier leaders have seen.
+///
+/// The constraint to ``CoordinatedPartition`` is on the extension: on the class, it would make the runtime search all
 /// conformances at the start.
 package final class CoordinatedPartitions<Partition: AnyObject & Sendable>: Sendable {
     private let topic: String
@@ -69,6 +75,19 @@ extension CoordinatedPartitions where Partition: CoordinatedPartition {
         let (keys, found) = state.withLock { ([Int32]($0.taken.keys), Array($0.taken.values)) }
         let order: [Int] = keys.indices.sorted { keys[$0] < keys[$1] }
         return order.map { found[$0].partition }
+    }
+
+    /// The partitions that this broker leads, without those for which `image` is too old.
+    package func all(in image: MetadataImage) -> [Partition] {
+        all.filter { isCurrent(image, for: $0) }
+    }
+
+    /// Whether an image has reached the leader epoch in which this broker has taken a partition.
+    package func isCurrent(_ image: MetadataImage, for partition: Partition) -> Bool {
+        let index: Int32 = partition.replica.partition.partition.rawValue
+        guard let shown = image.topics[partition.replica.topicID]?.partition(index)?.leaderEpoch
+        else { return false }
+        return state.withLock { ($0.taken[index]?.epoch ?? shown) <= shown }
     }
 
     /// Adds the partitions that this broker leads in a new image, built by `taking`, and closes those it has lost.

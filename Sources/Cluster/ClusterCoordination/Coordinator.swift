@@ -17,7 +17,9 @@ package protocol Coordinator: AnyObject, Sendable {
     func follow(_ image: MetadataImage, on node: Int32, _ replicas: Replicas)
 
     /// Forgets what it keeps about topics that were deleted; by default nothing.
-    func forget(topics: Set<String>, wallTime: Timestamp)
+    ///
+    /// `image` may have new topics of the same names.
+    func forget(topics: Set<String>, in image: MetadataImage, wallTime: Timestamp)
 
     /// Whether there is something to load that was not tried yet.
     var mustLoad: Bool { get }
@@ -32,7 +34,7 @@ package protocol Coordinator: AnyObject, Sendable {
 }
 
 extension Coordinator {
-    package func forget(topics: Set<String>, wallTime: Timestamp) {}
+    package func forget(topics: Set<String>, in image: MetadataImage, wallTime: Timestamp) {}
 
     package var nextDeadline: Instant { .distantFuture }
 }

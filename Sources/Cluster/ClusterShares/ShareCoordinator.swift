@@ -26,6 +26,9 @@ package final class ShareCoordinator: Coordinator {
         guard let index, let partition = partitions[index] else {
             return (ShareStateAnswer(.notCoordinator), nil)
         }
+        guard partitions.isCurrent(image, for: partition) else {
+            return (ShareStateAnswer(.coordinatorLoadInProgress), nil)
+        }
         var call = call
         // The leader must know whether the state was set before or after a loss.
         if call.kind == .initialize,
@@ -55,7 +58,7 @@ package final class ShareCoordinator: Coordinator {
 
     /// Forgets deleted topics and keeps the logs short; `image` gives the image in force.
     package func tidy(image: () -> MetadataImage, now: Instant, wallTime: Timestamp) {
-        for partition in partitions.all {
+        for partition in partitions.all(in: image()) {
             partition.forgetDeletedTopics(image: image, now: wallTime)
             partition.prune(now: now, wallTime: wallTime)
         }

@@ -18,6 +18,10 @@ package struct ShareStateCall: Sendable {
     /// It is -1 in the calls of others, and in those of Apache Kafka, whose protocol lacks the field.
     package let coordinatorEpoch: Int32
     package var state: ShareState
+    /// The epoch of the partition's leader, if it makes an initialization because its log has lost its end; otherwise -1.
+    package var rewindEpoch: Int32 = -1
+    /// It grows with each call of a process, and stays the same in a repetition; -1 if the caller does not number them.
+    package var sequence: Int64 = -1
 
     package init(
         _ kind: Kind, _ key: SharePartitionKey, leaderEpoch: Int32 = -1,

@@ -10,6 +10,8 @@ package protocol ShareStateFields {
     var stateEpoch: Int32 { get set }
     var leaderEpoch: Int32 { get set }
     var coordinatorEpoch: Int32 { get set }
+    var rewindEpoch: Int32 { get set }
+    var sequence: Int64 { get set }
     var startOffset: Int64 { get set }
     var deliveryCompleteCount: Int32 { get set }
     var batches: [StateBatch] { get set }
@@ -31,6 +33,16 @@ extension ShareStateFields {
     }
 
     package var coordinatorEpoch: Int32 {
+        get { -1 }
+        set { _ = newValue }
+    }
+
+    package var rewindEpoch: Int32 {
+        get { -1 }
+        set { _ = newValue }
+    }
+
+    package var sequence: Int64 {
         get { -1 }
         set { _ = newValue }
     }

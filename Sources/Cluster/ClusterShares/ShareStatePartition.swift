@@ -70,6 +70,7 @@ final class ShareStatePartition: CoordinatedPartition {
             if let record, !isFinal, let refusal = write(record, &state, now: now) {
                 return (refusal, nil)
             }
+            state.table.note(call)
             if call.kind == .initialize { state.maintenance.topicsVersion = nil }
             return (answer, CommitGoal(state.end, in: replica, epoch: epoch))
         }

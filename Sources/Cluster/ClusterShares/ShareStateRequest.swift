@@ -36,6 +36,8 @@ extension ShareStateRequest {
         for call in calls {
             var row = Topics.Partitions(call.state, leaderEpoch: call.leaderEpoch)
             row.coordinatorEpoch = call.coordinatorEpoch
+            row.rewindEpoch = call.rewindEpoch
+            row.sequence = call.sequence
             topics.add(row, of: call.key)
         }
     }
@@ -46,9 +48,12 @@ extension ShareStateRequest {
             topic.partitions.map { row in
                 let key = SharePartitionKey(
                     groupID: groupId, topicID: topic.topicId, partition: row.partition)
-                return ShareStateCall(
+                var call: ShareStateCall = ShareStateCall(
                     Self.kind, key, leaderEpoch: row.leaderEpoch,
                     coordinatorEpoch: row.coordinatorEpoch, state: row.state)
+                call.rewindEpoch = row.rewindEpoch
+                call.sequence = row.sequence
+                return call
             }
         }
     }

@@ -4,7 +4,7 @@ import Telemetry
 
 /// The share partitions that one partition of `__share_group_state` holds.
 ///
-/// It changes only by records, so a coordinator that reads the log has the table of the one that wrote it.
+/// Its states change only by records, so a coordinator that reads the log has the table of the one that wrote it.
 struct ShareStateTable {
     struct Entry {
         var state: ShareState
@@ -14,6 +14,7 @@ struct ShareStateTable {
         var snapshotEpoch: Int32
         /// The log is needed from here on.
         var snapshotOffset: Offset
+        var initializations: LastInitializations
         var updateCount: Int = 0
 
         /// The record that makes all earlier ones of the key needless.
@@ -42,7 +43,8 @@ struct ShareStateTable {
         case .snapshot:
             entry = Entry(
                 state: record.state, leaderEpoch: record.leaderEpoch, fence: fence,
-                snapshotEpoch: record.snapshotEpoch, snapshotOffset: offset)
+                snapshotEpoch: record.snapshotEpoch, snapshotOffset: offset,
+                initializations: entry?.initializations ?? LastInitializations())
         case .update:
             // Without an entry its snapshot was pruned, and a later one follows.
             entry?.state.merge(record.state)
@@ -58,6 +60,11 @@ struct ShareStateTable {
         byteCount += effect.growth
     }
 
+    /// Notes a call whose record, if it has one, was applied.
+    mutating func note(_ call: ShareStateCall) {
+        if call.kind == .initialize { entries[call.key]?.initializations.note(call) }
+    }
+
     /// The answer to a call, and the record that must be committed first.
     ///
     /// `exists` says whether the cluster has the partition.
@@ -67,6 +74,7 @@ struct ShareStateTable {
         if let refusal = Self.refusal(of: call, entry) { return (refusal, nil) }
         guard exists else { return (.unknownPartition, nil) }
         var answer = ShareStateAnswer(.none)
+        if entry?.initializations.supersede(call) == true { return (answer, nil) }
         var state = call.state
         switch (call.kind, entry) {
         case (.initialize, _):
@@ -115,14 +123,17 @@ struct ShareStateTable {
         guard call.state.batches.allSatisfy({ $0.isValid }) else {
             return .init(.invalidRequest, "The offsets of a state batch are not valid.")
         }
+        let isRewind: Bool = call.rewindEpoch != -1
         guard let entry else {
-            guard call.kind == .read || call.kind == .write else { return nil }
+            guard call.kind == .read || call.kind == .write || isRewind else { return nil }
             let verb = call.kind == .read ? "Read" : "Write"
             return .init(
                 .invalidRequest, "\(verb) operation on uninitialized share partition not allowed.")
         }
-        if call.kind == .read || call.kind == .write && call.leaderEpoch != -1,
-            call.leaderEpoch < entry.fence
+        let isOfLeader: Bool = call.kind == .read || call.kind == .write && call.leaderEpoch != -1
+        // A rewind is stored with the leader epoch of the coordinator's image, so it must be of that leader.
+        if isOfLeader && call.leaderEpoch < entry.fence
+            || isRewind && call.rewindEpoch < max(entry.fence, call.leaderEpoch)
         {
             return .init(
                 .fencedLeaderEpoch,

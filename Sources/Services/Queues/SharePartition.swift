@@ -192,7 +192,9 @@ package final class SharePartition: Sendable {
             context.log.warning(
                 "a share group is ahead of its partition, and goes back",
                 ["group": key.groupID, "partition": "\(replica.partition)", "offset": "\(start)"])
-            store.initialize(key, stateEpoch: stateEpoch, startOffset: start) { [self] in
+            store.initialize(
+                key, stateEpoch: stateEpoch, startOffset: start, leaderEpoch: leaderEpoch.rawValue
+            ) { [self] in
                 end(call, with: $0)
             }
         }

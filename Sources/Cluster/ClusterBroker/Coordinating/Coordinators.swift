@@ -33,7 +33,7 @@ final class Coordinators: Sendable {
         wallTime: Timestamp
     ) {
         for each in all { each.follow(image, on: node, replicas) }
-        for each in all { each.forget(topics: removedTopics, wallTime: wallTime) }
+        for each in all { each.forget(topics: removedTopics, in: image, wallTime: wallTime) }
     }
 
     /// Whether one of them has something to load that was not tried yet.

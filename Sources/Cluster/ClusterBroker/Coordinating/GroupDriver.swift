@@ -63,8 +63,9 @@ package final class GroupDriver: Sendable {
 
     /// Processes the expired timeouts of all groups.
     private func tickGroups(now: Instant, wallTime: Timestamp) {
-        let directory = topicDirectory(of: core.image)
-        for partition in core.groups.all {
+        let image: MetadataImage = core.image
+        let directory = topicDirectory(of: image)
+        for partition in core.groups.all(in: image) {
             partition.tick(topics: directory, now: now, wallTime: wallTime)
         }
     }

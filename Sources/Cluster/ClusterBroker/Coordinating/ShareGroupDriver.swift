@@ -48,7 +48,7 @@ package final class ShareGroupDriver: Sendable {
     /// Deletes the state that failed deletions have left, so that no group keeps a part of its positions.
     private func finishDeletions() {
         guard core.isServing, core.image.topics[TopicName.shareGroupState] != nil else { return }
-        for partition in core.groups.all {
+        for partition in core.groups.all(in: core.image) {
             for (id, topics) in partition.unfinishedShareDeletions.sorted(by: { $0.key < $1.key }) {
                 run(.delete(topics), of: id, in: partition, attempts: 0) { _ in }
             }
@@ -58,8 +58,9 @@ package final class ShareGroupDriver: Sendable {
     /// Initializes new partitions without waiting for a heartbeat, so that the lag of an idle group counts them.
     private func followTopics(wallTime: Timestamp) {
         guard core.isServing, core.image.hasShareGroups else { return }
-        let topics = topics
-        for partition in core.groups.all {
+        let image: MetadataImage = core.image
+        let topics: TopicDirectory = groups.topicDirectory(of: image)
+        for partition in core.groups.all(in: image) {
             for each in partition.planMissingShareState(topics: topics, wallTime: wallTime) {
                 initialize(each.plan, after: each.goal, of: each.groupID, in: partition)
             }
@@ -73,14 +74,16 @@ package final class ShareGroupDriver: Sendable {
     ) {
         let keys = plan.partitions.keys(of: groupID)
         let coordinatorEpoch = coordinatorEpoch(of: partition)
-        starts.find(for: plan, of: groupID) { [weak self] offsets, isCurrent in
+        starts.find(for: plan, of: groupID) { [weak self] offsets, isCertain in
             let complete: @Sendable ([ShareStateAnswer]) -> Void = { [weak self] answers in
                 if answers.contains(where: \.isFailure) { self?.starts.keep(offsets, of: groupID) }
                 self?.complete(
                     plan, Dictionary(uniqueKeysWithValues: zip(keys, answers)), groupID, partition
                 ) { _ in }
             }
-            guard isCurrent else { return complete(keys.map { _ in .init(.notController) }) }
+            guard isCertain else {
+                return complete(keys.map { _ in .init(.coordinatorNotAvailable) })
+            }
             self?.commits.after(partition.goal(offset)) { [weak self] isCommitted in
                 guard isCommitted else {
                     return complete(keys.map { _ in .init(.coordinatorNotAvailable) })

@@ -16,8 +16,8 @@ import Telemetry
 /// A stored start stays, so the setting is read behind the ``MetadataBarrier``.
 final class ShareStartOffsets: Sendable {
     typealias Offsets = [SharePartitionKey: Int64]
-    /// Gets the start offsets, which must not be stored unless they rest on the latest settings.
-    typealias Completion = @Sendable (Offsets, _ isCurrent: Bool) -> Void
+    /// Gets the start offsets, which must not be stored unless they rest on the latest settings and on all parents.
+    typealias Completion = @Sendable (Offsets, _ isCertain: Bool) -> Void
 
     private let core: BrokerCore
     private let states: ShareStateClient
@@ -30,6 +30,8 @@ final class ShareStartOffsets: Sendable {
     private static let keptMs: Int64 = 600_000
     /// How long a lookup is retried while a leader is not ready; the group's other partitions wait meanwhile.
     private static let leaderRetryMs: Int64 = 500
+    /// Stands for the start of a child whose parent's coordinator has not answered.
+    private static let unknownStart: Int64 = -1
 
     init(_ core: BrokerCore, states: ShareStateClient) {
         self.core = core
@@ -56,8 +58,11 @@ final class ShareStartOffsets: Sendable {
         let keys: [SharePartitionKey] = plan.added.keys(of: groupID)
         guard !keys.isEmpty else { return find(for: plan, of: groupID, besides: [:], then: then) }
         let starts = ResponseCollector<Int64>(count: keys.count) { [weak self] starts in
-            let added: Offsets = Offsets(uniqueKeysWithValues: zip(keys, starts))
-            self?.find(for: plan, of: groupID, besides: added, then: then)
+            let added: Offsets = Offsets(
+                uniqueKeysWithValues: zip(keys, starts).filter { $1 != Self.unknownStart })
+            self?.find(for: plan, of: groupID, besides: added) {
+                then($0, $1 && added.count == keys.count)
+            }
         }
         for (place, key) in keys.enumerated() {
             guard let origin = core.image.topics[key.topicID]?.scaling?.origin(of: key.partition)
@@ -68,8 +73,8 @@ final class ShareStartOffsets: Sendable {
             let parent: SharePartitionKey = SharePartitionKey(
                 groupID: groupID, topicID: key.topicID, partition: origin.parent)
             states.ask(ShareStateCall(.summarize, parent)) { summary in
-                let start: Int64 = summary.code == .none ? summary.state.startOffset : 0
-                starts.give(max(0, min(start, origin.copiedEnd)), at: place)
+                let start: Int64 = max(0, min(summary.state.startOffset, origin.copiedEnd))
+                starts.give(summary.code == .none ? start : Self.unknownStart, at: place)
             }
         }
     }

@@ -48,6 +48,7 @@ package final class ShareStateClient: Sendable {
     private let topicCreator: AutoTopicCreator
     private let queues: Lock<[Route: Queue]> = Lock([:])
     private let postponed: Lock<[Pending]> = Lock([])
+    private let callCount: Lock<Int64> = Lock(0)
 
     init(_ core: BrokerCore, commits: CommitWaits, topicCreator: AutoTopicCreator) {
         self.core = core
@@ -55,13 +56,15 @@ package final class ShareStateClient: Sendable {
         self.topicCreator = topicCreator
     }
 
-    /// Replaces the state by a start offset, unless its state epoch is higher.
+    /// Replaces the state by a start offset, unless its state epoch is higher or the partition has a later leader.
     package func initialize(
-        _ key: SharePartitionKey, stateEpoch: Int32, startOffset: Int64,
+        _ key: SharePartitionKey, stateEpoch: Int32, startOffset: Int64, leaderEpoch: Int32,
         then: @escaping @Sendable (ErrorCode) -> Void
     ) {
         let state = ShareState(stateEpoch: stateEpoch, startOffset: startOffset)
-        ask(ShareStateCall(.initialize, key, state: state)) { then($0.code) }
+        var call: ShareStateCall = ShareStateCall(.initialize, key, state: state)
+        call.rewindEpoch = leaderEpoch
+        ask(call) { then($0.code) }
     }
 
     /// Reads the committed state, and fences the leaders of earlier epochs.
@@ -122,6 +125,11 @@ package final class ShareStateClient: Sendable {
     func ask(_ call: ShareStateCall, then: @escaping @Sendable (ShareStateAnswer) -> Void) {
         let deadline = core.clock().advanced(
             byMilliseconds: core.configuration.shares.writeTimeoutMs)
+        var call: ShareStateCall = call
+        call.sequence = callCount.withLock { count in
+            count += 1
+            return count
+        }
         route(Pending(call: call, deadline: deadline, then: then))
     }
 

@@ -24,13 +24,14 @@ package final class GroupCoordinator: Coordinator {
         JavaHash.partition(of: groupID, count: count)
     }
 
-    /// Where a group is coordinated, if that is here.
+    /// Where a group is coordinated, if that is here; it counts as loading while `image` is older than the leadership.
     package func partition(
         of groupID: String, in image: MetadataImage
     ) throws(GroupError) -> OffsetsPartition {
         guard let topic = image.topics[TopicName.consumerOffsets] else { throw .notCoordinator }
         let index = Self.partition(of: groupID, count: Int32(topic.allPartitions.count))
         guard let found = partitions[index] else { throw .notCoordinator }
+        guard partitions.isCurrent(image, for: found) else { throw .loading }
         return found
     }
 
@@ -39,6 +40,9 @@ package final class GroupCoordinator: Coordinator {
 
     /// All partitions that are coordinated here.
     package var all: [OffsetsPartition] { partitions.all }
+
+    /// The partitions that are coordinated here, and whose groups may be compared with `image`.
+    package func all(in image: MetadataImage) -> [OffsetsPartition] { partitions.all(in: image) }
 
     /// When a group has something to do, unless something happens before.
     package var nextDeadline: Instant {
@@ -61,10 +65,10 @@ package final class GroupCoordinator: Coordinator {
     package func load(now: Instant) -> [LoadResult] { partitions.load(now: now) }
 
     /// Forgets the offsets of topics that are gone.
-    package func forget(topics: Set<String>, wallTime: Timestamp) {
+    package func forget(topics: Set<String>, in image: MetadataImage, wallTime: Timestamp) {
         guard !topics.isEmpty else { return }
         for partition in all {
-            partition.forget(topics: topics, wallTime: wallTime)
+            partition.forget(topics: topics, wallTime: wallTime) { image.topics[$0]?.id }
         }
     }
 }

@@ -1,3 +1,4 @@
+import Bytes
 import KafkaProtocol
 import LogEngine
 
@@ -52,6 +53,13 @@ struct GroupOffsets: Sendable {
     func partitions(of group: String, in topics: Set<String>) -> [TopicPartition] {
         Set(committed[group].keys.filter { topics.contains($0.topic) })
             .union(pending.partitions(of: group).filter { topics.contains($0.topic) }).sorted()
+    }
+
+    /// The ids of the topics for which a group has a committed or pending offset under a partition's name.
+    func topicIDs(_ group: String, _ partition: TopicPartition) -> [Uuid] {
+        (pending.offsets(group, partition) + [committed[group, partition]]).compactMap {
+            $0?.topicID
+        }
     }
 
     // MARK: What happens

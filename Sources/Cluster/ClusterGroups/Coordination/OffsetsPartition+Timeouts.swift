@@ -1,3 +1,4 @@
+package import Bytes
 import LogEngine
 package import Syscalls
 
@@ -68,11 +69,16 @@ extension OffsetsPartition {
     }
 
     /// Forgets the offsets of topics that were deleted (O-10).
-    package func forget(topics: Set<String>, wallTime: Timestamp) {
+    ///
+    /// `successor` returns the id of a new topic with the same name, whose offsets stay.
+    package func forget(topics: Set<String>, wallTime: Timestamp, successor: (String) -> Uuid?) {
+        let successors: Set<Uuid> = Set(topics.compactMap(successor))
         state.withLock { state in
             guard state.phase == .serving else { return }
             for id in state.offsets.groups {
-                let gone = state.offsets.partitions(of: id, in: topics)
+                let gone = state.offsets.partitions(of: id, in: topics).filter {
+                    successors.isDisjoint(with: state.offsets.topicIDs(id, $0))
+                }
                 guard !gone.isEmpty else { continue }
                 let records = gone.map { CoordinatorRecord.offset(group: id, $0, nil) }
                 guard (try? writeInParts(records, of: id, now: wallTime)) != nil else { continue }

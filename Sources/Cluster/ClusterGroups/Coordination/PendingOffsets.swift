@@ -41,6 +41,11 @@ struct PendingOffsets: Sendable {
         byProducer[producer]?[group, partition]
     }
 
+    /// What the open transactions have committed of a partition, in no order.
+    func offsets(_ group: String, _ partition: TopicPartition) -> [CommittedOffset?] {
+        (producers[group]?[partition] ?? []).map { self[group, partition, by: $0] }
+    }
+
     private mutating func change(
         _ producer: ProducerID, _ body: (inout CommittedOffsets) -> Void
     ) {

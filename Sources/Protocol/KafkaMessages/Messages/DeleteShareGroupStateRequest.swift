@@ -59,12 +59,14 @@ package struct DeleteShareGroupStateRequest: RequestMessage {
         package struct Partitions: Fields {
             package var partition: Int32 = 0
             package var coordinatorEpoch: Int32 = -1
+            package var sequence: Int64 = -1
 
             package init() {}
 
-            package init(partition: Int32 = 0, coordinatorEpoch: Int32 = -1) {
+            package init(partition: Int32 = 0, coordinatorEpoch: Int32 = -1, sequence: Int64 = -1) {
                 self.partition = partition
                 self.coordinatorEpoch = coordinatorEpoch
+                self.sequence = sequence
             }
 
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
@@ -73,6 +75,7 @@ package struct DeleteShareGroupStateRequest: RequestMessage {
                 while let tag = reader.next(&tags) {
                     switch tag {
                     case 10000: coordinatorEpoch = reader.int32()
+                    case 10001: sequence = reader.int64()
                     default: break
                     }
                 }
@@ -84,6 +87,11 @@ package struct DeleteShareGroupStateRequest: RequestMessage {
                 if coordinatorEpoch != -1 {
                     writer.begin(10000, &tags)
                     writer.int32(coordinatorEpoch)
+                    writer.end(&tags)
+                }
+                if sequence != -1 {
+                    writer.begin(10001, &tags)
+                    writer.int64(sequence)
                     writer.end(&tags)
                 }
             }

@@ -61,14 +61,18 @@ package struct InitializeShareGroupStateRequest: RequestMessage {
             package var stateEpoch: Int32 = 0
             package var startOffset: Int64 = 0
             package var coordinatorEpoch: Int32 = -1
+            package var sequence: Int64 = -1
+            package var rewindEpoch: Int32 = -1
 
             package init() {}
 
-            package init(partition: Int32 = 0, stateEpoch: Int32 = 0, startOffset: Int64 = 0, coordinatorEpoch: Int32 = -1) {
+            package init(partition: Int32 = 0, stateEpoch: Int32 = 0, startOffset: Int64 = 0, coordinatorEpoch: Int32 = -1, sequence: Int64 = -1, rewindEpoch: Int32 = -1) {
                 self.partition = partition
                 self.stateEpoch = stateEpoch
                 self.startOffset = startOffset
                 self.coordinatorEpoch = coordinatorEpoch
+                self.sequence = sequence
+                self.rewindEpoch = rewindEpoch
             }
 
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
@@ -79,6 +83,8 @@ package struct InitializeShareGroupStateRequest: RequestMessage {
                 while let tag = reader.next(&tags) {
                     switch tag {
                     case 10000: coordinatorEpoch = reader.int32()
+                    case 10001: sequence = reader.int64()
+                    case 10002: rewindEpoch = reader.int32()
                     default: break
                     }
                 }
@@ -92,6 +98,16 @@ package struct InitializeShareGroupStateRequest: RequestMessage {
                 if coordinatorEpoch != -1 {
                     writer.begin(10000, &tags)
                     writer.int32(coordinatorEpoch)
+                    writer.end(&tags)
+                }
+                if sequence != -1 {
+                    writer.begin(10001, &tags)
+                    writer.int64(sequence)
+                    writer.end(&tags)
+                }
+                if rewindEpoch != -1 {
+                    writer.begin(10002, &tags)
+                    writer.int32(rewindEpoch)
                     writer.end(&tags)
                 }
             }

@@ -1,3 +1,5 @@
+import Bytes
+import Configuration
 import KafkaProtocol
 import LogEngine
 import Syscalls
@@ -8,6 +10,7 @@ import Testing
 @testable import ClusterCoordination
 @testable import ClusterGroups
 @testable import ClusterMetadata
+@testable import ClusterReplication
 @testable import ClusterFixtures
 
 @Suite struct GroupCoordinatorTests {
@@ -53,5 +56,33 @@ import Testing
         #expect(groups.load(now: world.clock.advanced(byMilliseconds: 60_000)).isEmpty)
         try world.makeTopic()
         #expect(try world.fetched() == .nothing)
+    }
+
+    @Test func `a coordinator is loading for those whose image is older than its leadership`()
+        throws
+    {
+        let world = try CoordinatedWorld(initialDelayMs: -1)
+        let groups = world.broker.broker.groups
+        let index = try world.partition.replica.partition.partition.rawValue
+        let old = world.broker.broker.image
+        try world.broker.countLoss(of: TopicName.consumerOffsets, partition: index)
+        #expect(throws: GroupError.loading) { try groups.partition(of: "g", in: old) }
+        #expect(groups.all(in: old).count == groups.all.count - 1)
+        #expect(groups.all(in: world.broker.broker.image).count == groups.all.count)
+    }
+
+    @Test(arguments: [nil, 7] as [Int64?])
+    func `the deletion of a topic leaves the offsets of a later one with its name`(producer: Int64?)
+        throws
+    {
+        let world = try CoordinatedWorld(initialDelayMs: -1)
+        let id = try world.broker.create("t", partitions: 2).id
+        try world.commit(5, by: producer) { $0.offsets[0].1.topicID = id }
+        try world.commit(6, of: 1) { $0.offsets[0].1.topicID = Uuid(high: 9, low: 9) }
+        world.broker.broker.groups.forget(
+            topics: ["t"], in: world.broker.broker.image, wallTime: world.broker.now)
+        if let producer { try world.end(producer, commits: true) }
+        #expect(try world.fetched().number == 5)
+        #expect(try world.fetched(1) == .nothing)
     }
 }

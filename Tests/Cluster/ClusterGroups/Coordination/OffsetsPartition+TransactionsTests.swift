@@ -100,7 +100,7 @@ import Testing
     @Test func `pending offsets of a topic that is deleted go with it`() throws {
         let world = try CoordinatedWorld(initialDelayMs: -1)
         try world.commit(10, by: 7)
-        try world.partition.forget(topics: ["t"], wallTime: world.broker.now)
+        try world.partition.forget(topics: ["t"], wallTime: world.broker.now) { _ in nil }
         try world.end(7, commits: true)
         #expect(try world.fetched(stable: true) == .nothing)
         try world.restart()

@@ -31,7 +31,9 @@ final class TestQueue {
 
     func reset(to start: Int64, stateEpoch: Int32) {
         let key = SharePartitionKey(groupID: "g", topicID: topic, partition: 0)
-        world.broker.shareStates.initialize(key, stateEpoch: stateEpoch, startOffset: start) {
+        world.broker.shareStates.initialize(
+            key, stateEpoch: stateEpoch, startOffset: start, leaderEpoch: -1
+        ) {
             #expect($0 == .none)
         }
         for _ in 0..<3 { commit() }

@@ -58,7 +58,9 @@ import Testing
             groupID: "g", topicID: world.shareStateKey.topicID, partition: 1)
         let epoch = try world.askShareGroups(ShareGroupDescribe.self) { $0.groupIds = ["g"] }
             .groups[0].groupEpoch
-        world.broker.shareStates.initialize(key, stateEpoch: epoch + 1, startOffset: 1) { _ in }
+        world.broker.shareStates.initialize(
+            key, stateEpoch: epoch + 1, startOffset: 1, leaderEpoch: -1
+        ) { _ in }
         _ = try world.shareBeat()
         #expect(try world.shareLags() == [0, 1])
     }
