@@ -12,6 +12,9 @@ struct DirectoryAssignments {
 
     var isEmpty: Bool { waiting.isEmpty }
 
+    /// Whether an assignment of the replica waits.
+    func contains(_ key: PartitionKey) -> Bool { waiting[key] != nil }
+
     /// Notes in which directory a replica is.
     mutating func note(_ directory: Uuid, of key: PartitionKey) { waiting[key] = directory }
 
