@@ -81,15 +81,10 @@ package final class ConnectionInfo {
     /// What the next fetch will watch if it names the same partitions.
     package var nextWatched: [ObjectIdentifier]? { fetched?.watched }
     /// What the client's ApiVersions said of itself (KIP-511); empty before.
-    package var clientSoftwareName = "" {
-        didSet {
-            library = ClientLibrary(software: clientSoftwareName)
-            producerLimits = ProducerLimits(of: library)
-        }
-    }
+    package var clientSoftwareName = "" { didSet { recognizeLibrary() } }
     private(set) var library: ClientLibrary?
     /// What the client's ApiVersions said of itself (KIP-511); empty before.
-    package var clientSoftwareVersion = ""
+    package var clientSoftwareVersion = "" { didSet { recognizeLibrary() } }
 
     package init(
         listener: String, localAddress: SocketAddress, peerAddress: SocketAddress,
@@ -104,6 +99,11 @@ package final class ConnectionInfo {
         self.publishedPort = publishedPort
         self.isForControllers = isForControllers
         self.login = login
+    }
+
+    private func recognizeLibrary() {
+        library = ClientLibrary(software: clientSoftwareName, version: clientSoftwareVersion)
+        producerLimits = ProducerLimits(of: library)
     }
 
     /// Makes later requests act as a client of the HTTP API, which, like a token's bearer, cannot
