@@ -84,7 +84,8 @@ package final class MetadataLog: Sendable {
     /// All records before this offset are on the disk.
     var syncedEnd: Offset { replica.status.syncedEnd }
 
-    var highWatermark: Offset { replica.status.highWatermark }
+    /// All records before this offset are committed.
+    package var highWatermark: Offset { replica.status.highWatermark }
 
     package var byteCount: Int64 { replica.status.byteCount }
 

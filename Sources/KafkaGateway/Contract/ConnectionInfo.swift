@@ -72,6 +72,8 @@ package final class ConnectionInfo {
     var refusedProducer: ProducerIdentity?
     /// The round of ``ClientNudges`` in which it has begun, or has last had its turn.
     var nudgedRound: Int = 0
+    /// Whether the first batch that it has appended had a sequence number; nil before that.
+    var isIdempotent: Bool?
     /// How many earlier requests were waiting when the present one began.
     package var waitCount: Int = 0
     /// The fetch session of the follower that replicates over this connection.

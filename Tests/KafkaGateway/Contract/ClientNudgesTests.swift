@@ -2,6 +2,7 @@ import Bytes
 import Configuration
 import KafkaMessages
 import KafkaProtocol
+import LogEngine
 import Syscalls
 import Testing
 
@@ -56,21 +57,16 @@ import Testing
     }
 
     /// The ports that the answer to a successful Produce gives to brokers.
-    private func hint(_ client: ConnectionInfo, _ topic: String = "here") throws -> [Int32: Int32] {
-        let response = try api.ask(Produce.self, version: 10, on: client) {
-            fill(&$0, topic, acks: 1)
+    private func hint(_ client: ConnectionInfo, sequence: Int32? = nil, version: Int16 = 10) throws
+        -> [Int32: Int32]
+    {
+        let response = try api.ask(Produce.self, version: version, on: client) {
+            fill(&$0, acks: 1, sequence: sequence)
         }
         let entry = response.responses[0].partitionResponses[0]
         #expect(entry.errorCode == 0)
         #expect(entry.currentLeader.leaderId == (response.nodeEndpoints.isEmpty ? -1 : 1))
         return Dictionary(uniqueKeysWithValues: response.nodeEndpoints.map { ($0.nodeId, $0.port) })
-    }
-
-    private func produce(_ client: ConnectionInfo, sequence: Int32?) throws -> ErrorCode {
-        let response = try api.ask(Produce.self, version: 9, on: client) {
-            fill(&$0, sequence: sequence)
-        }
-        return ErrorCode(rawValue: response.responses[0].partitionResponses[0].errorCode)
     }
 
     private func fetch(_ client: ConnectionInfo) throws -> FetchResponse.Responses.Partitions {
@@ -80,35 +76,61 @@ import Testing
             .partitions[0]
     }
 
-    private func metadata(_ client: ConnectionInfo, _ topics: [String]? = ["there"]) throws
-        -> MetadataResponse
-    {
-        try api.ask(Metadata.self, on: client) { $0.topics = topics?.map { .init(name: $0) } }
-    }
-
     /// The port at which Metadata has broker 2.
-    private func listed(_ client: ConnectionInfo, _ topics: [String]? = ["there"]) throws -> Int32?
-    {
-        try metadata(client, topics).brokers.first { $0.nodeId == 2 }?.port
+    private func listed(_ client: ConnectionInfo) throws -> Int32? {
+        try api.ask(Metadata.self, on: client) { $0.topics = [.init(name: "there")] }
+            .brokers.first { $0.nodeId == 2 }?.port
     }
 
-    /// Takes `there` from broker 2 without fencing it.
-    private func holdOut() throws {
-        let topic = try #require(api.context.image.topics["there"])
+    private func create(_ name: String, on brokers: [Int32]) throws {
+        _ = try api.broker.controller.createTopics(
+            [NewTopic(name: name, assignments: [(partition: 0, brokers: brokers)])],
+            now: api.context.wallTime)
+        api.settle()
+    }
+
+    /// Leaves only broker 1 in the in-sync set of a topic; with `isHeldOut`, the same image holds broker 2 out.
+    private func shrink(_ name: String, isHeldOut: Bool) throws {
+        let topic = try #require(api.context.image.topics[name])
+        let silent = try #require(api.context.image.brokers[2])
         var next = topic.partitions[0]
         next.leader = 1
         next.isr = [1]
         let record = try #require(
             PartitionChangeRecord(from: topic.partitions[0], to: next, of: 0, topic: topic.id))
-        _ = try api.broker.controller.decide(now: api.context.wallTime) {
-            $0.add(.partitionChange(record))
+        _ = try api.broker.controller.decide(now: api.context.wallTime) { draft in
+            if isHeldOut { draft.change(silent) { $0.heldOut = HoldReason.silent.rawValue } }
+            draft.add(.partitionChange(record))
         }
-        let before = api.context.image
         api.settle()
-        var after = api.context.image
-        after.brokers[2]?.heldOut = .silent
-        api.context.nudges.note(from: before, to: after, in: api.context)
+    }
+
+    /// Takes `there` from broker 2 without fencing it.
+    private func holdOut() throws {
+        try shrink("there", isHeldOut: true)
         try #require(api.context.nudges.round == 1)
+    }
+
+    /// Begins a Produce that waits for broker 2 as a follower.
+    private func beginFollowedWrite(_ client: ConnectionInfo) throws
+        -> ApiWorld.Held<ProduceResponse>
+    {
+        try create("followed", on: [1, 2])
+        let held = try api.begin(Produce.self, version: 10, on: client) { fill(&$0, "followed") }
+        api.settle()
+        try api.proceed(held)
+        try #require(held.answer == nil)
+        return held
+    }
+
+    /// Lets time pass, and returns the ports in the answer; nil if there is no answer yet.
+    private func ports(in held: ApiWorld.Held<ProduceResponse>, afterMs: Int64 = 0) throws
+        -> [Int32]?
+    {
+        api.pass(milliseconds: afterMs)
+        try api.proceed(held)
+        #expect((held.answer?.responses[0].partitionResponses[0].errorCode ?? 0) == 0)
+        return held.answer?.nodeEndpoints.map(\.port)
     }
 
     @Test func `an older connection gets one hint, and a newer one none`() throws {
@@ -123,42 +145,74 @@ import Testing
     }
 
     @Test func `a Produce that has waited for the silent broker gets the hint`() throws {
-        let held = try api.begin(Produce.self, version: 10, on: connect()) { fill(&$0) }
-        try #require(held.answer == nil)
+        let held = try beginFollowedWrite(connect())
         try world.fence()
-        try api.proceed(held)
-        #expect(held.answer?.nodeEndpoints.map(\.port) == [0])
+        #expect(try ports(in: held) == [0])
     }
 
-    @Test func `an old idempotent producer is refused once, and nothing overtakes that batch`()
-        throws
+    @Test func `an answer that is ready before the controller's verdict waits for its hint`() throws
     {
-        let client = try connect("librdkafka", "2.0.2")
-        #expect(try produce(client, sequence: 0) == .none)
-        try world.fence()
-        #expect(try produce(client, sequence: 1) == .notLeaderOrFollower)
-        #expect(try produce(client, sequence: 2) == .notEnoughReplicas)
-        #expect(try api.end("here") == 1)
-        #expect(try produce(client, sequence: 1) == .none)
-        #expect(try produce(client, sequence: 2) == .none)
+        let held = try beginFollowedWrite(connect())
+        try shrink("followed", isHeldOut: false)
+        #expect(try ports(in: held) == nil)
+        #expect(try ports(in: held, afterMs: 200) == nil)
+        try holdOut()
+        #expect(try ports(in: held, afterMs: 20) == [0])
     }
 
-    @Test func `producers without idempotence or without answers are never refused`() throws {
-        let (plain, unanswered) = try (
-            connect("librdkafka", "2.0.2"), connect("librdkafka", "2.0.2")
-        )
+    @Test func `an answer that is ready before its loop has the image waits for its hint`() throws {
+        let held = try beginFollowedWrite(connect())
+        try create("kept", on: [2, 1])
+        try holdOut()
+        let fenced = try #require(api.context.image.brokers[2])
+        _ = try api.broker.controller.fenceEnded(2, epoch: fenced.epoch, now: api.context.wallTime)
+        while api.broker.syncs.runRound() {}
+        api.broker.scheduler.tick(now: api.context.now, wallTime: api.context.wallTime)
+        try #require(api.broker.image.brokers[2]?.isFenced == true)
+        let isAnswered = held.waiting?.finish(in: api.context) != nil
+        try #require(!isAnswered)
+        #expect(try ports(in: held, afterMs: 20) == [0])
+    }
+
+    @Test func `without a verdict, answers wait for half a second, and only once`() throws {
+        let client = try connect()
+        let held = try beginFollowedWrite(client)
+        try shrink("followed", isHeldOut: false)
+        #expect(try ports(in: held) == nil)
+        #expect(try ports(in: held, afterMs: 480) == nil)
+        #expect(try ports(in: held, afterMs: 20) == [])
+        let next = try api.begin(Produce.self, version: 10, on: client) { fill(&$0, "followed") }
+        api.settle()
+        #expect(try ports(in: next) == [])
+    }
+
+    @Test func `an answer waits for no hint once the broker answers again`() throws {
+        let held = try beginFollowedWrite(connect())
+        try shrink("followed", isHeldOut: false)
+        #expect(try ports(in: held) == nil)
+        unanswering = []
+        #expect(try ports(in: held, afterMs: 20) == [])
+    }
+
+    @Test func `other clients and other partitions wait for no hint`() throws {
+        let java = try beginFollowedWrite(connect("apache-kafka-java", "4.2.1"))
+        let elsewhere = try api.begin(Produce.self, version: 10, on: connect()) { fill(&$0) }
+        try shrink("followed", isHeldOut: false)
+        #expect(try ports(in: java) == [])
+        #expect(try ports(in: elsewhere) == [])
+    }
+
+    @Test func `a producer of librdkafka before 2.5 gets nothing, also with idempotence`() throws {
+        let client = try connect("librdkafka", "2.0.2")
         try world.fence()
-        #expect(try produce(plain, sequence: nil) == .none)
-        #expect(throws: ApiWorld.Unanswered(isClosed: false)) {
-            try self.api.begin(Produce.self, version: 9, on: unanswered) {
-                self.fill(&$0, acks: 0, sequence: 0)
-            }
-        }
+        #expect(try hint(client, sequence: 0, version: 7) == [:])
         #expect(api.context.nudges.counts.isEmpty)
     }
 
     @Test(arguments: [
         ("librdkafka", "2.16.0"), ("apache-kafka-java", "3.9.0"), ("kafka-python", "3.0.12"),
+        ("karafka", "v2.5.1-rdkafka-ruby-v0.22.2-librdkafka-v2.11.1"),
+        ("ClickHouse", "v25.8.2.29-lts"),
     ])
     func `a consumer gets what has waited, and then one refusal that names no leader`(
         software: String, version: String
@@ -176,20 +230,18 @@ import Testing
         #expect(try fetch(client).records.byteCount > 0)
     }
 
-    @Test func `only old librdkafka finds the lost broker, at port 0, when it names topics`() throws
-    {
-        let (old, new) = try (connect("librdkafka", "2.8.0"), connect())
+    @Test(arguments: ["2.0.2", "2.8.0", "2.16.0"])
+    func `Metadata omits the lost broker, and gives it no other address`(version: String) throws {
+        let older = try connect("librdkafka", version)
         try world.fence()
-        #expect(try listed(old) == 0)
-        #expect(try listed(old, nil) == nil)
-        #expect(try listed(new) == nil)
+        #expect(try listed(older) == nil)
+        #expect(try listed(connect("librdkafka", version)) == nil)
     }
 
     @Test func `an unknown client gets nothing`() throws {
         let client = try connect("sarama", "1.60.0")
         try holdOut()
         #expect(try hint(client) == [:])
-        #expect(try produce(client, sequence: 0) == .none)
         api.pass(milliseconds: 100)
         #expect(try fetch(client).errorCode == 0)
         #expect(try listed(client) == 1)
@@ -208,21 +260,39 @@ import Testing
         }
     }
 
-    @Test func `a client keeps a silent broker that may still lead its partitions`() throws {
-        _ = try api.broker.controller.createTopics(
-            [NewTopic(name: "kept", assignments: [(partition: 0, brokers: [2, 1])])],
-            now: api.context.wallTime)
-        api.settle()
+    @Test func `a producer without idempotence keeps a silent broker that still leads anything`()
+        throws
+    {
+        try create("kept", on: [2, 1])
         let client = try connect()
         try holdOut()
-        #expect(try hint(client, "here") == [:])
-        #expect(try listed(client, ["there", "kept"]) == 1)
-        #expect(try listed(client, []) == 1)
-        #expect(try listed(client) == nil)
-        #expect(try hint(client, "there") == [2: 0])
+        #expect(try hint(client) == [:])
+        #expect(try listed(client) == 1)
         // The end of the session takes the rest, and begins another round.
         try world.fence()
-        #expect(try hint(client, "here") == [2: 0])
+        #expect(try hint(client) == [2: 0])
+        #expect(try listed(client) == nil)
+    }
+
+    @Test func `a producer without idempotence keeps a broker that has a partition's only replica`()
+        throws
+    {
+        try create("single", on: [2])
+        let client = try connect()
+        try world.fence()
+        #expect(try hint(client) == [:])
+        #expect(try listed(client) == nil)
+    }
+
+    @Test func `idempotent producers and consumers are nudged whatever the broker still leads`()
+        throws
+    {
+        try create("single", on: [2])
+        let (producer, consumer) = try (connect(), connect())
+        try holdOut()
+        #expect(try hint(producer, sequence: 0) == [2: 0])
+        api.pass(milliseconds: 100)
+        #expect(try fetch(consumer).errorCode == ErrorCode.notLeaderOrFollower.rawValue)
     }
 
     @Test func `nudges end when the broker answers again`() throws {
@@ -234,18 +304,26 @@ import Testing
         #expect(try hint(client) == [:])
     }
 
-    @Test func `a crowd is nudged bit by bit`() throws {
-        let crowd = try (0..<101).map { _ in try connect() }
+    @Test func `a crowd of consumers is refused bit by bit`() throws {
+        let allowed = 100 + 500 / LoopContext.loops(of: api.context.configuration)
+        let crowd = try (0...allowed).map { _ in try connect() }
+        _ = try api.produce(api.batch(["x"]), to: "here")
         try world.fence()
-        #expect(try crowd.count { try hint($0) == [2: 0] } == 100)
+        api.pass(milliseconds: 100)
+        #expect(try crowd.count { try fetch($0).errorCode != 0 } == allowed)
         api.pass(milliseconds: 1000)
-        #expect(try hint(crowd[100]) == [2: 0])
+        #expect(try fetch(crowd[allowed]).errorCode == ErrorCode.notLeaderOrFollower.rawValue)
+    }
+
+    @Test func `each producer of a crowd gets its hint at once`() throws {
+        let crowd = try (0..<150).map { _ in try connect() }
+        try world.fence()
+        #expect(try crowd.allSatisfy { try hint($0) == [2: 0] })
     }
 
     @Test func `Java's producer gets nothing`() throws {
         let client = try connect("apache-kafka-java", "4.2.1")
         try world.fence()
-        #expect(try produce(client, sequence: 0) == .none)
         #expect(try hint(client) == [:])
     }
 }

@@ -73,14 +73,9 @@ package enum Fetch: Api {
         in context: RequestContext
     ) -> Reply? {
         let loop: LoopContext = context.loop
-        guard replicaID(request, version: context.version) < 0,
-            let nudge = loop.nudges.planned(for: context),
-            !targets.isEmpty
+        guard replicaID(request, version: context.version) < 0, !targets.isEmpty,
+            loop.nudges.takeRefusal(in: context)
         else { return nil }
-        let topics: [Uuid] = Set(targets.map(\.topic)).compactMap {
-            try? loop.find($0).get().id
-        }
-        guard !loop.nudges.take(nudge, about: topics, in: context).isEmpty else { return nil }
         var pending: Pending = Pending(
             request, step, FetchedPartitions(targets, loop.memory.ledger), in: context)
         return pending.refuseFirst(in: loop)

@@ -120,6 +120,10 @@ extension Produce.Pending {
                         bytesIn: Int64(asked.records.byteCount),
                         recordsIn: batch.end.rawValue - batch.baseOffset.rawValue),
                     of: context.connection, in: try? found.get(), asked.index)
+                if context.connection.isIdempotent == nil {
+                    context.connection.isIdempotent =
+                        SequencedBatch(asked, of: named, found, in: frame.bytes) != nil
+                }
                 if context.connection.mayBeHeldBack(afterBatchOf: asked.records.byteCount) {
                     let sequenced: SequencedBatch? = .init(asked, of: named, found, in: frame.bytes)
                     context.noteLimits(

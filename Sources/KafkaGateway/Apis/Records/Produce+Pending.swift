@@ -18,8 +18,12 @@ extension Produce {
     /// A Produce whose response is being built; with acks=all it waits until its records are committed.
     struct Pending: Waiting {
         private var timeout: RequestDeadline
-        /// When a write that waits for a mark looks again whether the controller is lost; no event tells of that.
+        /// When a write looks again at what no event tells of.
+        ///
+        /// With acks=1 that is whether the controller is lost, and with acks=all whether a hint may still come.
         private var nextLook: Instant?
+        /// When the finished answer stops waiting for a hint.
+        private var hintDeadline: Instant?
         /// Whether a partition did not take its records.
         var hasRefused = false
         var context: RequestContext
@@ -70,12 +74,14 @@ extension Produce {
 
         /// About what a partition takes while its Produce waits.
         private static let goalByteCount = 256
+        /// Little beside the second for which such an answer has waited already.
+        private static let hintLookMs: Int64 = 20
 
         /// The reply with the results so far; nothing is left of the request afterwards.
         private mutating func reply() -> Reply {
             defer { giveBackArrays() }
-            guard context.awaitsNudge else { return context.reply(response) }
-            return context.reply(Produce.addingHint(to: response, in: context))
+            if context.awaitsNudge { addHint() }
+            return context.reply(response)
         }
 
         private mutating func giveBackArrays() {
@@ -111,7 +117,18 @@ extension Produce {
                 goals.append(last)
                 return nil
             }
-            return reply()
+            return acks == -1 && end == .nothing && awaitsHint(in: loop) ? nil : reply()
+        }
+
+        /// Keeps the finished answer back while a round of nudges is about to begin (``RoundForecast``).
+        private mutating func awaitsHint(in loop: LoopContext) -> Bool {
+            if let nextLook, !loop.isDue(nextLook) { return true }
+            guard expectsHint() else { return false }
+            let end: Instant =
+                hintDeadline ?? loop.now.advanced(byMilliseconds: RoundForecast.maxWaitMs)
+            hintDeadline = end
+            nextLook = loop.now.advanced(byMilliseconds: Self.hintLookMs)
+            return !loop.isDue(end)
         }
 
         /// Waits for no mark after a session without it or without a controller: it would not keep a leader for longer.

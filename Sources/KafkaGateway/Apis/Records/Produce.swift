@@ -46,9 +46,6 @@ package enum Produce: Api {
     ) -> Outcome {
         do throws(ProduceRefusal) {
             guard -1...1 ~= request.acks else { throw ProduceRefusal(.invalidRequiredAcks) }
-            if context.awaitsNudge, takeRefusal(of: request, frame.bytes, in: context) {
-                throw ProduceRefusal(.notLeaderOrFollower)
-            }
             guard let producer = try transactionalProducer(of: request, frame.bytes, context)
             else { return append(request, on: .plain, frame: &frame, in: context) }
             return begin(request, by: producer, frame: &frame, in: context)

@@ -42,7 +42,7 @@ package enum Metadata: Api {
             addresses += virtualBrokers.addresses
         }
         response.brokers = addresses.map { .init($0) }
-        context.loop.nudges.amend(&response, to: request, in: context)
+        context.loop.nudges.amend(&response, in: context)
         if request.includeClusterAuthorizedOperations {
             response.clusterAuthorizedOperations = context.authorizedOperations(on: .cluster)
         }
