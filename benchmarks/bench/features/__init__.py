@@ -107,6 +107,8 @@ FEATURES = [
           ("controller", "the controller's broker freezes", dict(victim="controller", producers="quick")),
           ("cut", "the link between two brokers is cut", dict(fault="cut")),
           ("stutter", "a broker stalls for 300 ms of each second", dict(fault="stutter", seconds=60)),
+          ("batches", "a broker freezes, and producers flush or commit", dict(producers="batches")),
+          ("replicas", "a broker freezes that has topics with one, two and three replicas", dict(producers="replicas")),
           ("tls", "a broker freezes, with TLS", dict(tls=1, producers="quick")),
           ("crowd", "a broker freezes, beside many idle consumers", dict(clients=2000, producers="quick")))),
     feature("queues-memory", "queues:memory", "many share groups", dict(groups=1000, records=3_000_000, batch=100),

@@ -21,7 +21,7 @@ from lib.cluster import until
 from ... import feature_goals
 from .. import Figures
 from .brokers import IDS, Brokers, leader, running
-from .clients import CONSUMERS, HERE, QUICK_PRODUCERS, WAITING_PRODUCERS, Kind, Place, Process
+from .clients import COMMITS, CONSUMERS, HERE, PRODUCERS, TRANSACTIONAL_ID, Kind, Place, Process
 
 PARTITIONS: int = 12
 # Seconds of healthy load before the fault, and the longest time for which a fault lasts.
@@ -139,9 +139,10 @@ def measure(run: Any, given: Any) -> Figures:
         def start(command: list[str]) -> Process:
             return stack.enter_context(contextlib.closing(Process(command)))
 
-        kinds: list[Kind] = QUICK_PRODUCERS + (WAITING_PRODUCERS if given.producers == "all" else [])
-        for topic in "crowd", *map(topic_of, range(len(kinds))):
-            brokers.create(topic, PARTITIONS)
+        kinds: list[Kind] = PRODUCERS[given.producers]
+        brokers.create("crowd", PARTITIONS, 3)
+        for index, kind in enumerate(kinds):
+            brokers.create(topic_of(index), PARTITIONS, kind.replicas)
         producers: dict[Kind, Process] = {
             kind: start(kind.command("-P", topic_of(index), brokers.bootstrap, authority)) for index, kind in enumerate(kinds)}
         consumers: dict[Kind, Process] = {kind: start(kind.command("-C", topic_of(0), brokers.bootstrap, authority)) for kind in CONSUMERS}
@@ -155,6 +156,9 @@ def measure(run: Any, given: Any) -> Figures:
         assert trial.has_caught_up(), f"not all of {len(trial.sent)} records: {[(len(each.places), each.lines[-1:]) for each in trial.clients]}"
 
         others: list[int] = sorted(set(IDS) - {controller := brokers.controller})
+        if any(kind.habit == COMMITS for kind in kinds):
+            # The coordinator comes last, because a transaction that loses it waits for the client's own timeout.
+            others.sort(key=brokers.coordinator(TRANSACTIONAL_ID).__eq__)
         victims: list[int] = [controller] if given.victim == "controller" else others if given.fault == "cut" else others[:1]
         first, begun = len(trial.sent), time.monotonic()
         with fault(given.fault, brokers, links, victims) as step:

@@ -70,13 +70,17 @@ class Brokers(Cluster):
         with connect(to=self.plain[1]) as connection:
             return int(connection.call("DescribeQuorum", 0, asked)["Topics"][0]["Partitions"][0]["LeaderId"])
 
-    def create(self, topic: str, partitions: int) -> None:
-        """Creates a topic with three replicas, whose partitions the brokers lead in turn."""
+    def coordinator(self, transactional_id: str) -> int:
+        with connect(to=self.plain[1]) as connection:
+            return int(connection.call("FindCoordinator", 1, {"Key": transactional_id, "KeyType": 1})["NodeId"])
+
+    def create(self, topic: str, partitions: int, replicas: int) -> None:
+        """Creates a topic whose partitions the brokers lead in turn."""
         places: list[dict[str, Any]] = [
-            {"PartitionIndex": index, "BrokerIds": [leader(index + step * (1 + index // 3 % 2)) for step in range(3)]}
+            {"PartitionIndex": index, "BrokerIds": [leader(index + step * (1 + index // 3 % 2)) for step in range(replicas)]}
             for index in range(partitions)]
         wish: dict[str, Any] = {"Name": topic, "NumPartitions": -1, "ReplicationFactor": -1, "Assignments": places,
-                                "Configs": [{"Name": "min.insync.replicas", "Value": "2"}]}
+                                "Configs": [{"Name": "min.insync.replicas", "Value": str(max(replicas - 1, 1))}]}
         with connect(to=self.plain[1]) as connection:
             answer: Any = connection.call("CreateTopics", 4, {"timeoutMs": 60000, "Topics": [wish]}, timeout=65)
         assert answer["Topics"][0]["ErrorCode"] == 0, answer

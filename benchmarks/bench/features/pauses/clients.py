@@ -21,18 +21,24 @@ Place = tuple[int, int]
 class Kind(NamedTuple):
     library: str
     setting: str = ""
+    #: FLUSHES or COMMITS, for a producer that waits for each batch of records before it sends the next one.
+    habit: str = ""
+    #: Of a producer's topic.
+    replicas: int = 3
 
     @property
     def name(self) -> str:
-        return ", ".join(filter(None, self))
+        return ", ".join(filter(None, [self.library, self.setting, self.habit, "" if self.replicas == 3 else f"replicas={self.replicas}"]))
 
     @property
     def is_idempotent(self) -> bool:
-        return self.library == "Java" or self.setting == IDEMPOTENT
+        return self.library == "Java" or self.setting == IDEMPOTENT or self.habit == COMMITS
 
     def command(self, mode: str, topic: str, bootstrap: str, authority: str | None) -> list[str]:
         """`mode` is -P or -C. With the file of an `authority`, the client uses TLS."""
         settings: list[str] = [f"bootstrap.servers={bootstrap}", *filter(None, [self.setting])]
+        if self.habit == COMMITS:
+            settings += [f"transactional.id={TRANSACTIONAL_ID}", "transaction.timeout.ms=300000"]
         if authority:
             trust: list[str] = ["ssl.truststore.type=PEM", f"ssl.truststore.location={authority}"]
             settings += ["security.protocol=SSL", *(trust if self.library == "Java" else [f"ssl.ca.location={authority}"])]
@@ -40,15 +46,22 @@ class Kind(NamedTuple):
             output: list[str] = ["-vv", "-K", "\t"] if mode == "-P" else ["-qu", "-f", "partition %p (offset %o)\n"]
             return ["kcat", mode, "-E", "-t", topic, *output, *(f"-X{each}" for each in settings)]
         java: list[str] = [*jars.JAVA, "-cp", jars.LIBRARIES, f"{HERE}/Pipe.java"]
-        return [*(java if self.library == "Java" else [sys.executable, f"{HERE}/pipe.py"]), mode, topic, *settings]
+        return [*(java if self.library == "Java" else [sys.executable, f"{HERE}/pipe.py"]), "-B" if self.habit else mode, topic, *settings]
 
 
 IDEMPOTENT: str = "enable.idempotence=true"
+FLUSHES, COMMITS = "flushes", "commits"
+TRANSACTIONAL_ID: str = "pauses"
 CONSUMERS: list[Kind] = [Kind("librdkafka"), Kind("kcat"), Kind("Java")]
-QUICK_PRODUCERS: list[Kind] = [
-    Kind("librdkafka"), Kind("librdkafka", IDEMPOTENT), Kind("kcat", IDEMPOTENT), Kind("Java", "request.timeout.ms=3000")]
-# No broker can shorten their waits for a lost one.
-WAITING_PRODUCERS: list[Kind] = [Kind("kcat"), Kind("Java")]
+QUICK_PRODUCERS: list[Kind] = [Kind("librdkafka"), Kind("librdkafka", IDEMPOTENT), Kind("Java", "request.timeout.ms=3000")]
+# The producers of a trial, by its parameter. The first one never waits for its answers, and has three replicas.
+PRODUCERS: dict[str, list[Kind]] = {
+    "quick": QUICK_PRODUCERS,
+    # No broker can shorten the waits of these three for a lost one.
+    "all": [*QUICK_PRODUCERS, Kind("kcat"), Kind("kcat", IDEMPOTENT), Kind("Java")],
+    "batches": [Kind("librdkafka"), Kind("librdkafka", habit=FLUSHES), Kind("librdkafka", IDEMPOTENT, FLUSHES), Kind("librdkafka", habit=COMMITS)],
+    "replicas": [Kind("librdkafka", setting, replicas=count) for count in (3, 2, 1) for setting in ("", IDEMPOTENT)],
+}
 
 
 class Process:
