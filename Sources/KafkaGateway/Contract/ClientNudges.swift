@@ -1,3 +1,4 @@
+import Bytes
 import ClusterMetadata
 import Configuration
 import KafkaMessages
@@ -25,6 +26,8 @@ final class ClientNudges {
     private struct Loss {
         let epoch: Int64
         let end: Instant
+        /// The topics in which it has lost some.
+        let moved: Set<Uuid>
         /// Whether it still leads a partition, or may return to one that has no leader.
         var isNeeded: Bool
     }
@@ -64,13 +67,13 @@ final class ClientNudges {
         losses = losses.filter { isLost($0.key, $0.value, in: new, loop) }
         for id in silent.union(losses.keys) {
             guard let broker = new.brokers[id] else { continue }
-            let (hasLost, isNeeded) = Self.leaderships(of: id, from: old, to: new)
+            let (moved, isNeeded) = Self.leaderships(of: id, from: old, to: new)
             let wasNeeded: Bool = losses[id]?.isNeeded ?? false
             losses[id]?.isNeeded = isNeeded
-            guard hasLost || wasNeeded && !isNeeded else { continue }
+            guard !moved.isEmpty || wasNeeded && !isNeeded else { continue }
             losses[id] = Loss(
                 epoch: broker.epoch, end: loop.now.advanced(byMilliseconds: Self.lossMs),
-                isNeeded: isNeeded)
+                moved: moved.union(losses[id]?.moved ?? []), isNeeded: isNeeded)
             round += 1
             roundStart = loop.now
             refusalsInRound = 0
@@ -78,19 +81,19 @@ final class ClientNudges {
         }
     }
 
-    /// Whether a broker has lost a leadership between two images, and whether it is still needed after that.
+    /// The topics in which a broker has lost leaderships between two images, and whether it is still needed after that.
     private static func leaderships(
         of broker: Int32, from old: MetadataImage, to new: MetadataImage
     )
-        -> (hasLost: Bool, isNeeded: Bool)
+        -> (moved: Set<Uuid>, isNeeded: Bool)
     {
-        var hasLost: Bool = false
+        var moved: Set<Uuid> = []
         var isNeeded: Bool = false
         for topic in new.topics.all {
             let before: PartitionList? = old.topics[topic.id]?.allPartitions
             for index in 0..<Int32(topic.allPartitions.count) {
                 guard let leader = topic.allPartitions.leader(of: index) else { continue }
-                if leader != broker, before?.leader(of: index) == broker { hasLost = true }
+                if leader != broker, before?.leader(of: index) == broker { moved.insert(topic.id) }
                 if leader == broker
                     || leader < 0 && topic.allPartitions[Int(index)].replicas.contains(broker)
                 {
@@ -98,7 +101,7 @@ final class ClientNudges {
                 }
             }
         }
-        return (hasLost, isNeeded)
+        return (moved, isNeeded)
     }
 
     private func isLost(_ id: Int32, _ loss: Loss, in image: MetadataImage, _ loop: LoopContext)
@@ -111,12 +114,12 @@ final class ClientNudges {
     }
 
     /// The lost brokers by ascending id; none for a client that is to be left alone.
-    private func lost(for context: RequestContext) -> [(broker: BrokerImage, isNeeded: Bool)] {
+    private func lost(for context: RequestContext) -> [(broker: BrokerImage, loss: Loss)] {
         guard !losses.isEmpty, context.mayBeNudged else { return [] }
         let loop: LoopContext = context.loop
         return losses.sorted { $0.key < $1.key }.compactMap { id, loss in
             guard isLost(id, loss, in: loop.image, loop) else { return nil }
-            return loop.image.brokers[id].map { ($0, loss.isNeeded) }
+            return loop.image.brokers[id].map { ($0, loss) }
         }
     }
 }
@@ -145,33 +148,36 @@ extension ClientNudges {
     func takeHint(in context: RequestContext) -> [BrokerImage] {
         context.connection.nudgedRound = round
         let brokers: [BrokerImage] = lost(for: context)
-            .filter { !$0.isNeeded || context.connection.isIdempotent == true }.map(\.broker)
+            .filter { !$0.loss.isNeeded || context.connection.isIdempotent == true }.map(\.broker)
         if !brokers.isEmpty { counts[.hint, default: 0] += 1 }
         return brokers
     }
 
-    /// Returns whether a consumer's Fetch is refused; if that is too early, a later one gets the connection's turn.
-    func takeRefusal(in context: RequestContext) -> Bool {
-        guard let roundStart, !lost(for: context).isEmpty else {
+    /// Uses the connection's turn for a refusal, and returns the topics in which lost brokers have lost leaderships.
+    ///
+    /// With nil the Fetch is not refused. If it has only come too early, a later one gets the turn.
+    func takeRefusal(in context: RequestContext) -> Set<Uuid>? {
+        let known: [Loss] = lost(for: context).map(\.loss)
+        guard let roundStart, !known.isEmpty else {
             context.connection.nudgedRound = round
-            return false
+            return nil
         }
         let elapsedMs: Int = Int(context.loop.now.milliseconds(since: roundStart))
         let share: Int =
             elapsedMs * Self.maxRefusalsPerMs / LoopContext.loops(of: context.loop.configuration)
         guard elapsedMs >= Self.fetchDelayMs, refusalsInRound < Self.maxRefusalsAtOnce + share
-        else { return false }
+        else { return nil }
         context.connection.nudgedRound = round
         refusalsInRound += 1
         counts[.refusal, default: 0] += 1
-        return true
+        return known.reduce(into: []) { $0.formUnion($1.moved) }
     }
 
     /// Takes the lost brokers out of an answer, so that librdkafka 2.10 and later drops them, also as coordinators.
     ///
     /// One that is still needed stays until it is fenced, from when on Kafka omits it too.
     func amend(_ response: inout MetadataResponse, in context: RequestContext) {
-        let ids: [Int32] = lost(for: context).filter { !$0.isNeeded || $0.broker.isFenced }
+        let ids: [Int32] = lost(for: context).filter { !$0.loss.isNeeded || $0.broker.isFenced }
             .map(\.broker.id)
         response.brokers.removeAll { ids.contains($0.nodeId) }
         if ids.contains(response.controllerId) {

@@ -1,6 +1,7 @@
 import ClusterBroker
 import ClusterMetadata
 import ClusterRaft
+import Configuration
 import KafkaProtocol
 import Syscalls
 
@@ -44,7 +45,9 @@ struct RoundForecast {
     mutating func expectsRound(about suspects: [BrokerImage], in loop: LoopContext) -> Bool {
         guard !suspects.isEmpty else { return false }
         if loop.broker.quorum.log.highWatermark > loop.image.end { return true }
-        guard suspects.contains(where: { $0.heldOut != .silent }) else { return false }
+        guard loop.configuration.membership.silenceTimeoutMs != nil,
+            suspects.contains(where: { $0.heldOut != .silent })
+        else { return false }
         let deadline: Instant = verdictDeadline ?? loop.now.advanced(byMilliseconds: Self.maxWaitMs)
         verdictDeadline = deadline
         return loop.now < deadline

@@ -91,6 +91,11 @@ import Testing
 
     /// Leaves only broker 1 in the in-sync set of a topic; with `isHeldOut`, the same image holds broker 2 out.
     private func shrink(_ name: String, isHeldOut: Bool) throws {
+        try decideToShrink(name, isHeldOut: isHeldOut)
+        api.settle()
+    }
+
+    private func decideToShrink(_ name: String, isHeldOut: Bool) throws {
         let topic = try #require(api.context.image.topics[name])
         let silent = try #require(api.context.image.brokers[2])
         var next = topic.partitions[0]
@@ -102,7 +107,6 @@ import Testing
             if isHeldOut { draft.change(silent) { $0.heldOut = HoldReason.silent.rawValue } }
             draft.add(.partitionChange(record))
         }
-        api.settle()
     }
 
     /// Takes `there` from broker 2 without fencing it.
@@ -146,7 +150,8 @@ import Testing
 
     @Test func `a Produce that has waited for the silent broker gets the hint`() throws {
         let held = try beginFollowedWrite(connect())
-        try world.fence()
+        try holdOut()
+        try shrink("followed", isHeldOut: true)
         #expect(try ports(in: held) == [0])
     }
 
@@ -164,11 +169,10 @@ import Testing
         let held = try beginFollowedWrite(connect())
         try create("kept", on: [2, 1])
         try holdOut()
-        let fenced = try #require(api.context.image.brokers[2])
-        _ = try api.broker.controller.fenceEnded(2, epoch: fenced.epoch, now: api.context.wallTime)
+        for name in ["followed", "kept"] { try decideToShrink(name, isHeldOut: true) }
         while api.broker.syncs.runRound() {}
         api.broker.scheduler.tick(now: api.context.now, wallTime: api.context.wallTime)
-        try #require(api.broker.image.brokers[2]?.isFenced == true)
+        try #require(api.broker.image.topics["kept"]?.partitions[0].leader == 1)
         let isAnswered = held.waiting?.finish(in: api.context) != nil
         try #require(!isAnswered)
         #expect(try ports(in: held, afterMs: 20) == [0])
@@ -228,6 +232,26 @@ import Testing
         #expect(refused.errorCode == ErrorCode.notLeaderOrFollower.rawValue)
         #expect(refused.currentLeader.leaderId == -1)
         #expect(try fetch(client).records.byteCount > 0)
+    }
+
+    @Test func `a consumer is refused one partition of each topic that has a new leader`() throws {
+        let places: [[Int32]] = [[1, 2], [1, 2], [2, 1]]
+        let names = ["first", "second"]
+        _ = try api.broker.controller.createTopics(
+            names.map { name in
+                NewTopic(name: name, assignments: places.enumerated().map { (Int32($0), $1) })
+            }, now: api.context.wallTime)
+        api.settle()
+        let client = try connect("librdkafka", "2.0.2")
+        try world.fence()
+        api.pass(milliseconds: 100)
+        let response = try api.ask(Fetch.self, version: 11, on: client) { request in
+            request.topics = [.init("here", [(0, 0)])] + names.map { .init($0, [(0, 0), (1, 0)]) }
+        }
+        let refused = response.responses.map { topic in
+            topic.partitions.map { $0.errorCode == ErrorCode.notLeaderOrFollower.rawValue }
+        }
+        #expect(refused == [[false], [true, false], [true, false]])
     }
 
     @Test(arguments: ["2.0.2", "2.8.0", "2.16.0"])

@@ -19,7 +19,8 @@ from .words import brokers, controller, known
 PATIENT = {"socket.timeout.ms": 300000, "request.timeout.ms": 900000, "message.timeout.ms": 900000}
 IDEMPOTENT = {"enable.idempotence": "true"}
 TRANSACTIONAL = {"transactional.id": "app", "transaction.timeout.ms": 900000}
-SETTINGS = ["strom.admin.listener=HTTP://127.0.0.1:0", "transaction.state.log.num.partitions=1"]
+SETTINGS = ["strom.admin.listener=HTTP://127.0.0.1:0", "transaction.state.log.num.partitions=1",
+            "strom.broker.silence.timeout.ms=1000"]
 # With the first, only a hold can move a partition.
 LONG_SESSION, SHORT_SESSION = "broker.session.timeout.ms=600000", "broker.session.timeout.ms=6000"
 

@@ -67,18 +67,24 @@ package enum Fetch: Api {
         }
     }
 
-    /// Answers a consumer at once, with a refusal for one partition, if ``ClientNudges`` has that for it.
+    /// Answers a consumer at once, with a refusal, if ``ClientNudges`` has that for it.
+    ///
+    /// librdkafka asks only about the topics that were refused. So the refusal is for one partition of each topic that has
+    /// a new leader, or else for the first partition.
     private static func nudge(
         _ request: FetchRequest, _ step: FetchSessions.FetchStep, _ targets: [FetchTarget],
         in context: RequestContext
     ) -> Reply? {
         let loop: LoopContext = context.loop
         guard replicaID(request, version: context.version) < 0, !targets.isEmpty,
-            loop.nudges.takeRefusal(in: context)
+            var moved = loop.nudges.takeRefusal(in: context)
         else { return nil }
+        let positions: [Int] = targets.indices.filter { index in
+            (try? loop.find(targets[index].topic).get()).flatMap { moved.remove($0.id) } != nil
+        }
         var pending: Pending = Pending(
             request, step, FetchedPartitions(targets, loop.memory.ledger), in: context)
-        return pending.refuseFirst(in: loop)
+        return pending.refuse(positions.isEmpty ? [0] : positions, in: loop)
     }
 
     /// Reads the metadata log for another node (KIP-595).
@@ -257,10 +263,10 @@ extension Fetch {
             }
         }
 
-        /// Answers with no records, and a refusal for the first partition; the partitions must not have been read before.
-        mutating func refuseFirst(in loop: LoopContext) -> Reply {
+        /// Answers with no records, and a refusal at these positions; the partitions must not have been read before.
+        mutating func refuse(_ positions: [Int], in loop: LoopContext) -> Reply {
             var reading: FetchReading = partitions.read(limits, in: loop)
-            reading.refuseFirst()
+            reading.refuse(positions)
             return answer(reading, in: loop)
         }
 

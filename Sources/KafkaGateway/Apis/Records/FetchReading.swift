@@ -241,10 +241,10 @@ extension FetchReading {
         }
     }
 
-    /// Puts a nudge in the place of the first partition, and leaves all records to the next fetch.
-    mutating func refuseFirst() {
+    /// Puts nudges in the place of these partitions, and leaves all records to the next fetch.
+    mutating func refuse(_ positions: [Int]) {
         for index in parts.indices { shorten(index, to: nil, error: parts[index].error) }
-        parts[0] = Part(error: .notLeaderOrFollower, isNudge: true)
+        for index in positions { parts[index] = Part(error: .notLeaderOrFollower, isNudge: true) }
     }
 
     /// Gives a partition fewer of its batches than were read, or an error in their place.
