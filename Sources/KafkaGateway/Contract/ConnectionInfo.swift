@@ -77,6 +77,8 @@ package final class ConnectionInfo {
     var refusedProducer: ProducerIdentity?
     /// The round of ``ClientNudges`` in which it has begun, or has last had its turn.
     var nudgedRound: Int = 0
+    /// Whether the first batch that it has appended had a sequence number; nil before that.
+    var isIdempotent: Bool?
     /// How many earlier requests were waiting when the present one began.
     package var waitCount: Int = 0
     /// The fetch session of the follower that replicates over this connection.
@@ -86,15 +88,10 @@ package final class ConnectionInfo {
     /// What the next fetch will watch if it names the same partitions.
     package var nextWatched: [ObjectIdentifier]? { fetched?.watched }
     /// What the client's ApiVersions said of itself (KIP-511); empty before.
-    package var clientSoftwareName = "" {
-        didSet {
-            library = ClientLibrary(software: clientSoftwareName)
-            producerLimits = ProducerLimits(of: library)
-        }
-    }
+    package var clientSoftwareName = "" { didSet { recognizeLibrary() } }
     private(set) var library: ClientLibrary?
     /// What the client's ApiVersions said of itself (KIP-511); empty before.
-    package var clientSoftwareVersion = ""
+    package var clientSoftwareVersion = "" { didSet { recognizeLibrary() } }
 
     package init(
         listener: String, localAddress: SocketAddress, peerAddress: SocketAddress,
@@ -109,6 +106,11 @@ package final class ConnectionInfo {
         self.publishedPort = publishedPort
         self.isForControllers = isForControllers
         self.login = login
+    }
+
+    private func recognizeLibrary() {
+        library = ClientLibrary(software: clientSoftwareName, version: clientSoftwareVersion)
+        producerLimits = ProducerLimits(of: library)
     }
 
     /// Makes later requests act as a client of the HTTP API, which, like a token's bearer, cannot
