@@ -170,7 +170,7 @@ package final class LocalBroker: Sendable {
             core, trustedClock: trustedClock, files: Array(files.joined()),
             coordination: Array(coordination.joined()))
         core.fetchers.context.whenTruncating(core.signal.wake)
-        core.fetchers.context.whenAnswered(core.silence.note(fetchWith:at:))
+        core.fetchers.context.whenAnswered(core.silence.note(answerOf:at:))
         for service in core.services { service.attach(to: self) }
     }
 

@@ -1,14 +1,22 @@
 import ClusterMetadata
+import Configuration
 import Syscalls
 
 /// Judges by the brokers' reports (``PeerReport``) which brokers are to be held out, and for how long.
 ///
-/// One witness cannot tell a lost broker from a cut link, or from its own trouble, so each verdict takes two. The
+/// One witness cannot tell a lost broker from a cut link, or from its own trouble, so a verdict takes any two. The
 /// holds themselves are in the metadata; a new controller lets each last for the shortest time.
 struct BrokerHolds: Sendable {
+    /// What two witnesses say of a broker now.
+    struct Verdict {
+        let reason: HoldReason
+        /// Whether it has been silent for a whole session, and is not fenced only because it sends heartbeats.
+        var hasOutlastedSession: Bool = false
+    }
+
     private struct Silence {
         let epoch: Int64
-        /// When the controller has last found the broker silent.
+        /// When the broker was last found silent.
         var lastAt: Instant
         /// How long the broker must answer before it returns.
         let holdMs: Int64
@@ -18,6 +26,8 @@ struct BrokerHolds: Sendable {
 
     private var reports: [Int32: (epoch: Int64, report: PeerReport)] = [:]
     private var silences: [Int32: Silence] = [:]
+    /// Since when two witnesses have found each broker silent.
+    private var accusedSince: [Int32: Instant] = [:]
     /// The brokers that have sent this controller a heartbeat.
     private var heard: Set<Int32> = []
 
@@ -25,7 +35,10 @@ struct BrokerHolds: Sendable {
     /// A hold doubles up to this time, if it begins within this time after the last one.
     private static let maxHoldMs: Int64 = 300_000
 
-    var hasReports: Bool { !reports.isEmpty }
+    var hasReports: Bool { !reports.isEmpty || !accusedSince.isEmpty }
+
+    /// The brokers that two witnesses find silent.
+    var accused: some Sequence<Int32> { accusedSince.keys }
 
     mutating func note(_ heartbeat: Heartbeat) {
         heard.insert(heartbeat.broker)
@@ -33,28 +46,44 @@ struct BrokerHolds: Sendable {
             heartbeat.peers.isEmpty ? nil : (heartbeat.epoch, heartbeat.peers)
     }
 
-    /// What two witnesses say of a broker now; `silent` are the brokers that do not answer the controller.
-    func verdict(
-        on id: Int32, in image: MetadataImage, controller: Int32, silent: Set<Int32>
-    ) -> HoldReason? {
-        // The report of a broker that the controller does not hear may be old.
-        let witnesses: [Int32: PeerReport] = reports.filter { witness, entry in
-            witness != id && !silent.contains(witness)
-                && image.brokers[witness].map { $0.epoch == entry.epoch && !$0.isFenced } == true
+    /// Hears the witnesses; `silent` are the brokers that do not answer the controller.
+    mutating func takeTestimony(
+        in image: MetadataImage, controller: Int32, silent: Set<Int32>, at now: Instant
+    ) -> Testimony {
+        let current: [Int32: PeerReport] = reports.filter { witness, entry in
+            image.brokers[witness].map { $0.epoch == entry.epoch && !$0.isFenced } == true
         }.mapValues(\.report)
-        if silent.contains(id),
-            witnesses.contains(where: { $0.key != controller && $0.value.silent.contains(id) })
+        let testimony: Testimony = .init(current, controller: controller, silent: silent, in: image)
+        accusedSince = image.brokers.compactMapValues { broker in
+            !broker.isFenced && testimony.witnesses(ofSilent: broker.id) >= 2
+                ? accusedSince[broker.id] ?? now : nil
+        }
+        return testimony
+    }
+
+    /// The verdict on a broker after the latest testimony; nil if there is none.
+    ///
+    /// While the controller hears the broker, an accusation must stand for another timeout: the broker may only be
+    /// busy, and reports may have waited while the controller stood still.
+    func verdict(
+        on id: Int32, after testimony: Testimony, in image: MetadataImage,
+        by settings: MembershipConfiguration, at now: Instant
+    ) -> Verdict? {
+        guard image.canHoldOut, let timeoutMs = settings.silenceTimeoutMs else { return nil }
+        if let accusedMs = accusedSince[id].map({ now.milliseconds(since: $0) }),
+            accusedMs >= timeoutMs || testimony.silentToController.contains(id)
         {
-            return .silent
+            return Verdict(
+                reason: .silent, hasOutlastedSession: accusedMs >= settings.sessionTimeoutMs)
         }
         // A new controller ends no hold before the witnesses have told it what they know.
         let unheard: Int =
             image.brokers[id]?.heldOut == .slow
             ? image.brokers.count { $0 != id && !$1.isFenced && !heard.contains($0) } : 0
-        return witnesses.values.count { $0.slow.contains(id) } + unheard >= 2 ? .slow : nil
+        return testimony.witnesses(ofSlow: id) + unheard >= 2 ? Verdict(reason: .slow) : nil
     }
 
-    /// Returns why a broker is to be held out from now on; `isSilent` says whether it is so to the controller.
+    /// Returns why a broker is to be held out from now on; `isSilent` says whether the controller finds it so.
     ///
     /// A hold for slowness ends with the verdict, because the leaders report a broker until it has proved punctual.
     mutating func reason(
@@ -62,7 +91,7 @@ struct BrokerHolds: Sendable {
     ) -> HoldReason? {
         let known: Silence? = silences[broker.id].flatMap { $0.epoch == broker.epoch ? $0 : nil }
         if broker.heldOut == .silent, var silence = known {
-            if isSilent { silence.lastAt = now }
+            if isSilent || verdict == .silent { silence.lastAt = now }
             silences[broker.id] = silence
             return now < silence.end ? .silent : verdict
         }

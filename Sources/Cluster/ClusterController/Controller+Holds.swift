@@ -6,7 +6,7 @@ package import Syscalls
 
 /// Silent and slow brokers: others work in their place long before a session ends (decision 36).
 ///
-/// A hold fences nobody. It changes only the partitions that keep their floor of members without the broker, so it
+/// A hold fences nobody. It changes only the partitions that keep members in sync without the broker, so it
 /// elects no leader uncleanly and takes no partition offline.
 extension Controller {
     /// Whether ``reviewHolds(silent:at:now:)`` may have something to do.
@@ -25,46 +25,50 @@ extension Controller {
     ) throws(ClusterError) -> [(broker: Int32, reason: HoldReason?)] {
         var changes: [(broker: Int32, reason: HoldReason?)] = []
         _ = try decideInPieces(now: now) { draft in
-            let verdicts: [(Int32, HoldReason)] = holds.withLock { holds in
-                draft.image.brokers.values.sorted { $0.id < $1.id }.compactMap { broker in
-                    guard !broker.isFenced else { return nil }
-                    let verdict: HoldReason? = draft.verdict(on: broker.id, by: holds, silent)
+            var verdicts: [(Int32, BrokerHolds.Verdict)] = []
+            let unable: Set<Int32> = holds.withLock { holds in
+                let testimony: Testimony = holds.takeTestimony(
+                    in: draft.image, controller: draft.configuration.nodeID, silent: silent,
+                    at: instant)
+                for broker in draft.image.brokers.values.sorted(by: { $0.id < $1.id })
+                where !broker.isFenced {
+                    let verdict: BrokerHolds.Verdict? = holds.verdict(
+                        on: broker.id, after: testimony, in: draft.image,
+                        by: draft.configuration.membership, at: instant)
                     let reason: HoldReason? = holds.reason(
-                        for: broker, after: verdict, isSilent: silent.contains(broker.id),
-                        at: instant)
+                        for: broker, after: verdict?.reason,
+                        isSilent: testimony.silentToController.contains(broker.id), at: instant)
                     if reason != broker.heldOut {
                         draft.change(broker) { $0.heldOut = reason?.rawValue ?? HoldReason.ended }
                         changes.append((broker.id, reason))
                     }
-                    return verdict.map { (broker.id, $0) }
+                    if let verdict { verdicts.append((broker.id, verdict)) }
                 }
+                return testimony.silentToController.union(holds.accused)
             }
-            return verdicts.contains { draft.relieve($0, because: $1, silent: silent) }
+            return verdicts.contains { draft.relieve($0, after: $1, silent: unable) }
         }
         return changes
     }
 }
 
 extension Draft {
-    fileprivate func verdict(on id: Int32, by holds: BrokerHolds, _ silent: Set<Int32>)
-        -> HoldReason?
-    {
-        guard image.canHoldOut, configuration.membership.silenceTimeoutMs != nil else { return nil }
-        return holds.verdict(on: id, in: image, controller: configuration.nodeID, silent: silent)
-    }
-
     /// Takes a broker from the lead, and a silent one from the in-sync sets too, wherever the floor remains.
     ///
+    /// After a session of silence any member in sync takes the lead from it, as after a fencing.
+    ///
     /// - Returns: whether changes remain that did not fit into this draft.
-    fileprivate mutating func relieve(_ id: Int32, because reason: HoldReason, silent: Set<Int32>)
-        -> Bool
-    {
+    fileprivate mutating func relieve(
+        _ id: Int32, after verdict: BrokerHolds.Verdict, silent: Set<Int32>
+    ) -> Bool {
+        let reason: HoldReason = verdict.reason
         let image: MetadataImage = image
         let disks: DiskReports = disks
         return changeEachPartition(elections(without: id)) { key, partition, election in
+            let mustYield: Bool = partition.leader == id && verdict.hasOutlastedSession
             // A leader that answers writes before they are replicated would take them with it.
             guard partition.hasLeader, partition.isr.contains(id),
-                partition.leader == id ? !partition.hasLeaderAcks : reason == .silent
+                partition.leader == id ? mustYield || !partition.hasLeaderAcks : reason == .silent
             else { return nil }
             let able: [Int32] = partition.isr.filter { member in
                 guard let broker = image.brokers[member] else { return false }
@@ -72,7 +76,7 @@ extension Draft {
                     && !silent.contains(member) && (reason == .silent || broker.heldOut == nil)
                     && disks[broker]?.cannotStore(key, partition, on: broker) != true
             }
-            guard able.count >= election.floor(partition) else { return nil }
+            guard able.count >= (mustYield ? 1 : election.floor(partition)) else { return nil }
             var election: LeaderElection = election
             election.canLead = { able.contains($0) || $0 == partition.leader && $0 != id }
             return reason == .silent

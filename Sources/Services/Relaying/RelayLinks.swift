@@ -197,7 +197,7 @@ package final class RelayLinks: Sendable {
         guard let peers else { return }
         peers.wake(at: context.clock().advanced(byMilliseconds: roundMs))
         for number in lines { closeLine(number, forGood: false) }
-        context.alerts.set(broken.map(alert), of: .brokenLink, log: context.log)
+        context.alerts.set(broken.map(alert), owner: self, log: context.log)
         let probe: RelayRequest = .init(prober: nodeID, unreachable: broken)
         for id in due {
             peers.send(
@@ -213,7 +213,7 @@ package final class RelayLinks: Sendable {
 
     private func alert(about target: Int32) -> NodeAlert {
         NodeAlert(
-            .brokenLink, subject: "\(target)",
+            .brokenLink, subject: "relay to \(target)",
             problem:
                 "broker \(nodeID) gets no answer from broker \(target), so it relays no client to that broker",
             advice:

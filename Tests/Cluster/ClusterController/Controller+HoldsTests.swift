@@ -65,6 +65,62 @@ import Testing
         #expect(world.recordCount == count)
     }
 
+    @Test func `two brokers suffice as witnesses when they have stood by it for the timeout`()
+        throws
+    {
+        let world = try MemberWorld(brokers: 1...4)
+        try world.create("t", on: [[3, 2, 4]])
+        let report = PeerReport(silent: [3])
+        try review(world, [2: report, 4: report])
+        world.milliseconds += 999
+        try review(world, [2: PeerReport(), 4: PeerReport()])
+        try review(world, [2: report, 4: report])
+        world.milliseconds += 999
+        try review(world)
+        #expect(world.leaders("t") == [3])
+        world.milliseconds += 1
+        try review(world)
+        #expect(sets(world) == [[2, 4]])
+        world.milliseconds += 60_000
+        try review(world)
+        try review(world, [2: PeerReport()])
+        #expect(world.image.brokers[3]?.heldOut == .silent)
+        world.milliseconds += 10_000
+        try review(world)
+        #expect(world.image.brokers[3]?.heldOut == nil)
+    }
+
+    @Test(arguments: [1, 2] as [Int32])
+    func `a node that accuses all others is a witness only against itself`(suspect: Int32) throws {
+        let world = try MemberWorld(brokers: 1...4)
+        try world.create("t", on: [[suspect, 3, 4]])
+        let all = Set<Int32>(1...4).subtracting([suspect])
+        for _ in 0..<2 {
+            try review(
+                world, silent: suspect == 1 ? all : [],
+                [suspect: PeerReport(silent: all), 3: PeerReport(silent: [suspect, 4])])
+            world.milliseconds += 1000
+        }
+        #expect(world.image.brokers.filter { $1.heldOut != nil }.map(\.key) == [suspect])
+        #expect(sets(world) == [[3, 4]])
+    }
+
+    @Test func `after a session of silence a leader yields to any member that answers`() throws {
+        let world = try MemberWorld(brokers: 1...3)
+        try world.create("t", on: [[3, 2, 1]])
+        try world.create("pairs", on: [[3, 1], [1, 3]])
+        try world.create("alone", on: [[3]])
+        try change(world) { $0.hasLeaderAcks = true }
+        try silence(3, in: world)
+        world.milliseconds += 8999
+        try silence(3, in: world)
+        #expect(["t", "pairs", "alone"].flatMap(world.leaders) == [3, 3, 1, 3])
+        world.milliseconds += 1
+        try silence(3, in: world)
+        #expect(["t", "pairs", "alone"].flatMap(world.leaders) == [2, 1, 1, 3])
+        #expect(world.image.topics["pairs"]?.partitions.map(\.isr) == [[1], [1, 3]])
+    }
+
     @Test func `a member that is silent too does not count for the floor`() throws {
         let world = try MemberWorld(brokers: 1...4)
         try world.create("t", on: [[3, 4, 1]])

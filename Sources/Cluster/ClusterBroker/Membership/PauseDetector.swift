@@ -17,7 +17,7 @@ package final class PauseDetector: Sendable {
     /// A broker that has lost its controller asks the others several times in this time.
     private static let listingMs: Int64 = 5000
 
-    /// A follower of a broker that is held out has been silent to it for longer, and so has the controller.
+    /// A broker that is held out has been silent for longer; one that hears the controller meanwhile learns of the hold.
     fileprivate static let withdrawalMs: Int64 = 700
     /// What was held up in a cut arrives at its end, and counts for ``withdrawalMs``; the doubt must outlast that.
     private static let cutEchoMs: Int64 = 1000

@@ -7,20 +7,33 @@ import Syscalls
 /// Fetches and their answers come at least twice a second, so a healthy broker is never probed. When one is overdue,
 /// *rounds* begin, with a probe under way in each. Silence is counted in rounds and not by the clock: a pause of this
 /// node is one round, however long it takes.
+///
+/// A leader from which this node copies *owes an answer*, and only an answer shows that it serves: a broker that nobody
+/// can reach, or whose event loops hang, still sends its own fetches. Those excuse it for twice the timeout, because a
+/// broker that is merely busy looks the same at first.
 struct PeerSilence: Sendable {
     private struct Peer {
         /// Its registration when the rounds began.
         var epoch: Int64?
-        var fetchedAt: Instant
+        /// When it has last fetched, or answered a fetch.
+        var fetchedAt: Instant?
+        /// Since when it has owed an answer.
+        var owingSince: Instant?
         /// When the next round begins.
         var due: Instant
         var rounds: Int = 0
         var isProbed: Bool = false
+
+        func hasFetched(withinMs limitMs: Int64, of now: Instant) -> Bool {
+            fetchedAt.map { now.milliseconds(since: $0) < limitMs } ?? false
+        }
     }
 
     private var peers: [Int32: Peer] = [:]
     /// How many rounds a broker may leave unanswered.
     private let maxRounds: Int
+    /// For so long its own fetches excuse a broker that owes an answer.
+    private let excuseMs: Int64
 
     /// A little longer than a fetch waits for records.
     private static let overdueMs: Int64 = 600
@@ -36,6 +49,7 @@ struct PeerSilence: Sendable {
 
     init(timeoutMs: Int64) {
         maxRounds = max(Self.lateRounds, Int((timeoutMs - Self.countedMs) / Self.roundMs))
+        excuseMs = 2 * timeoutMs
     }
 
     /// The brokers that have answered nothing for the timeout.
@@ -47,11 +61,33 @@ struct PeerSilence: Sendable {
     /// When ``beginRounds(in:at:)`` has something to do; nil while no broker is watched.
     var deadline: Instant? { peers.values.lazy.map(\.due).min() }
 
-    /// Notes a fetch of a node, or its answer to one.
-    mutating func note(fetchWith id: Int32, at now: Instant) {
+    /// Notes the leaders from which this node copies now.
+    ///
+    /// A former leader whose answer is overdue still owes it, so a broker that is held out is probed until it answers.
+    mutating func expectAnswers(of leaders: Set<Int32>, at now: Instant) {
+        for id in leaders where peers[id]?.owingSince == nil {
+            peers[id, default: Peer(due: now.advanced(byMilliseconds: Self.overdueMs))]
+                .owingSince = now
+        }
+        for (id, peer) in peers
+        where peer.owingSince != nil && peer.rounds == 0 && !leaders.contains(id) {
+            peers[id]?.owingSince = nil
+        }
+    }
+
+    /// Notes that a node has answered a fetch.
+    mutating func note(answerOf id: Int32, at now: Instant) {
         peers[id] = Peer(
             fetchedAt: now, due: now.advanced(byMilliseconds: Self.overdueMs),
             isProbed: peers[id]?.isProbed ?? false)
+    }
+
+    /// Notes that a node has sent a fetch.
+    mutating func note(fetchBy id: Int32, at now: Instant) {
+        let owingSince: Instant? = peers[id]?.owingSince
+        if now.milliseconds(since: owingSince ?? now) < excuseMs { note(answerOf: id, at: now) }
+        peers[id]?.fetchedAt = now
+        peers[id]?.owingSince = owingSince
     }
 
     /// Begins the rounds that are due.
@@ -65,6 +101,8 @@ struct PeerSilence: Sendable {
                 continue
             }
             if !exchange(&peer.isProbed, with: true) { probed.append(broker) }
+            // Its first fetch ends its silence then, so it is not held out at the moment of its return.
+            if broker.isFenced { peer.owingSince = nil }
             peer.epoch = broker.epoch
             peer.rounds += 1
             peer.due = now.advanced(
@@ -76,15 +114,17 @@ struct PeerSilence: Sendable {
 
     /// Takes the result of a probe.
     ///
-    /// A broker whose process has ended is not silent: its clients know of that, and the controller fences it.
+    /// A broker whose process has ended is not silent: its clients know of that, and the controller fences it. One that
+    /// still fetches has not ended, even if its address refuses connections.
     mutating func note(_ answer: ProbeAnswer, of broker: BrokerImage, at now: Instant) {
         guard let peer = peers[broker.id] else { return }
         peers[broker.id]?.isProbed = false
         switch answer {
         case .runs(broker.incarnation), .unnamed:
-            let isWatched: Bool = now.milliseconds(since: peer.fetchedAt) < Self.watchMs
+            let isWatched: Bool = peer.hasFetched(withinMs: Self.watchMs, of: now)
             let due: Instant = now.advanced(byMilliseconds: Self.overdueMs)
             peers[broker.id] = isWatched ? Peer(fetchedAt: peer.fetchedAt, due: due) : nil
+        case .absent where peer.hasFetched(withinMs: Self.overdueMs, of: now): break
         case .absent, .runs: peers[broker.id] = nil
         case .disconnected, .silent: break
         }

@@ -1,10 +1,12 @@
 import ClusterMetadata
 import ClusterPeers
 import ClusterRaft
+import ClusterReplication
 import Configuration
 package import Syscalls
+import Telemetry
 
-/// Finds the brokers that have fallen silent, and reports them to the controller.
+/// Finds the brokers that have fallen silent, and reports them to the controller and to the operator.
 ///
 /// ``PeerSilence`` says when to probe. Its rounds run on the thread that takes the answers, so they stand still with it.
 package final class SilenceDetector: Sendable {
@@ -23,9 +25,14 @@ package final class SilenceDetector: Sendable {
     /// The brokers that are silent, or will be within the time by which other witnesses can be ahead of this node.
     package var unansweringBrokers: Set<Int32> { peers.withLock { $0.unanswering } }
 
-    /// Notes a fetch of another node, or its answer to one.
-    package func note(fetchWith id: Int32, at now: Instant) {
-        peers.withLock { $0.note(fetchWith: id, at: now) }
+    /// Notes that another node has sent a fetch.
+    package func note(fetchBy id: Int32, at now: Instant) {
+        peers.withLock { $0.note(fetchBy: id, at: now) }
+    }
+
+    /// Notes that another node has answered a fetch.
+    func note(answerOf id: Int32, at now: Instant) {
+        peers.withLock { $0.note(answerOf: id, at: now) }
     }
 
     /// See ``PeerSilence/lastFetch(with:)``.
@@ -39,9 +46,24 @@ package final class SilenceDetector: Sendable {
                 if core.hasJoined, !core.holdsOutBrokers {
                     core.member.withholdReports(forSessionFrom: round.now)
                 }
+                let leaders: Set<Int32> = core.fetchers.leaders
+                core.silence.peers.withLock { $0.expectAnswers(of: leaders, at: round.now) }
                 core.silence.report(on: core, at: round.now)
+                core.silence.keepAlerts(on: core)
             }
         ]
+    }
+
+    /// Names the silent brokers that the cluster still counts on; `strom cluster status` reads their ids in the subjects.
+    private func keepAlerts(on core: BrokerCore) {
+        let silent: [Int32] = silentBrokers.filter { core.image.brokers[$0]?.isFenced == false }
+            .sorted()
+        let alerts: [NodeAlert] = silent.map { id in
+            NodeAlert(
+                .brokenLink, subject: "\(id)", problem: "this node gets no answer from node \(id)",
+                advice: "Check that node \(id) runs, and the network between the two.")
+        }
+        core.alerts.set(alerts, owner: self, log: core.brokerLog.log)
     }
 
     private func beginRounds(on core: BrokerCore) {

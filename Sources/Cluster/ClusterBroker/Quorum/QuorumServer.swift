@@ -129,7 +129,7 @@ package final class QuorumServer: Sendable {
         guard replica >= 0 || !core.mayBeDeposed else {
             return done((FetchRequest.refusal(.notLeaderOrFollower), nil))
         }
-        if replica >= 0 { core.silence.note(fetchWith: replica, at: core.clock()) }
+        if replica >= 0 { core.silence.note(fetchBy: replica, at: core.clock()) }
         pass(request) { [weak self] reply, response in
             guard let self, let reply, case .records(let records) = reply.content,
                 !records.range.isEmpty

@@ -58,7 +58,7 @@ extension BrokerEnvironment {
                 answered: { [clock, silence = member.silence] end, request, error in
                     admission.refusals.noteAnswer(of: end, to: request, error)
                     if case .node(let id) = end, case .fetch = request, error == .none {
-                        silence.note(fetchWith: id, at: clock())
+                        silence.note(answerOf: id, at: clock())
                     }
                 }),
             admission: admission,

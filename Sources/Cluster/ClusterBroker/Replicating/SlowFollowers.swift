@@ -137,7 +137,8 @@ extension NodeAlert {
             case .silent:
                 (
                     "is held out, because it has not answered other nodes",
-                    "It returns when it has answered for ten seconds, or is fenced when its session ends."
+                    "It returns when it restarts, or when it has answered for a time that begins at ten seconds "
+                        + "and doubles with each relapse, up to five minutes."
                 )
             case .slow:
                 (

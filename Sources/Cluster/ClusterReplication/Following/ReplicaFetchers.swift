@@ -133,6 +133,9 @@ package final class ReplicaFetchers: Sendable {
     /// - Returns: their replicas.
     package func resumeNeglected() -> [Replica] { fetchers.flatMap { $0.resumeNeglected() } }
 
+    /// The brokers from which this one copies partitions; any thread may ask.
+    package var leaders: Set<Int32> { state.withLock { Set($0.fetchers.keys.lazy.map(\.leader)) } }
+
     /// The leaders for which the last fetch has failed as a whole; any thread may ask.
     package var silentLeaders: Set<Int32> {
         let failing = fetchers.filter { fetcher in fetcher.state.withLock { $0.failures > 0 } }

@@ -47,7 +47,7 @@ struct FollowerFetch: Waiting {
         _ request: FetchRequest, by follower: Follower, in context: RequestContext
     ) -> Outcome {
         context.broker.pauseDetector.note(fetchBy: follower.id, at: context.loop.now)
-        context.broker.silence.note(fetchWith: follower.id, at: context.loop.now)
+        context.broker.silence.note(fetchBy: follower.id, at: context.loop.now)
         let copied: CopiedPartitions
         if request.sessionEpoch <= 0 {
             copied = CopiedPartitions(beside: ProducerActivity(context.broker.produced))

@@ -18,13 +18,14 @@ import Testing
 
         init() {
             register(epoch: 1)
-            peers.note(fetchWith: 2, at: now)
+            peers.note(fetchBy: 2, at: now)
         }
 
-        mutating func register(epoch: Int64) {
+        mutating func register(epoch: Int64, isFenced: Bool = false) {
             var record = RegisterBrokerRecord()
             record.brokerId = 2
             record.brokerEpoch = epoch
+            record.fenced = isFenced
             image.apply(.registerBroker(record))
         }
 
@@ -32,6 +33,15 @@ import Testing
             for _ in 0..<time / step {
                 milliseconds += step
                 probes += peers.beginRounds(in: image, at: now).count
+            }
+        }
+
+        /// Lets broker 2 fetch twice a second, while this node copies from `leaders`.
+        mutating func passWithFetches(_ time: Int64, following leaders: Set<Int32>) {
+            for _ in 0..<time / 500 {
+                peers.expectAnswers(of: leaders, at: now)
+                pass(500)
+                peers.note(fetchBy: 2, at: now)
             }
         }
 
@@ -44,9 +54,57 @@ import Testing
         var witness = Witness()
         for _ in 0..<100 {
             witness.pass(500)
-            witness.peers.note(fetchWith: 2, at: witness.now)
+            witness.peers.note(fetchBy: 2, at: witness.now)
         }
         #expect(witness.probes == 0)
+    }
+
+    @Test func `a leader that answers is never probed, nor is a former one`() {
+        var witness = Witness()
+        for _ in 0..<100 {
+            witness.passWithFetches(500, following: [2])
+            witness.peers.note(answerOf: 2, at: witness.now)
+        }
+        witness.passWithFetches(500, following: [2])
+        witness.passWithFetches(60_000, following: [])
+        #expect(witness.probes == 0)
+    }
+
+    @Test func `its own fetches excuse a leader only for a while, and end no silence`() throws {
+        var witness = Witness()
+        witness.passWithFetches(2500, following: [2])
+        #expect(witness.peers.silent.isEmpty)
+        witness.passWithFetches(500, following: [2])
+        #expect(witness.peers.silent == [2])
+        witness.passWithFetches(60_000, following: [])
+        #expect(witness.peers.silent == [2])
+        #expect(witness.peers.lastFetch(with: 2) == witness.now)
+        try witness.hear(.runs(.zero))
+        #expect(witness.peers.silent.isEmpty)
+    }
+
+    @Test func `a broker that was fenced owes no answer`() {
+        var witness = Witness()
+        witness.passWithFetches(5000, following: [2])
+        witness.register(epoch: 1, isFenced: true)
+        witness.passWithFetches(500, following: [])
+        #expect(witness.peers.unanswering.isEmpty)
+    }
+
+    @Test func `a leader that has never answered is silent too`() {
+        var witness = Witness()
+        witness.peers = PeerSilence(timeoutMs: 1000)
+        witness.peers.expectAnswers(of: [2], at: witness.now)
+        witness.pass(1200)
+        #expect(witness.peers.silent == [2])
+        #expect(witness.peers.lastFetch(with: 2) == nil)
+    }
+
+    @Test func `a leader that refuses connections has not ended while it fetches`() throws {
+        var witness = Witness()
+        witness.passWithFetches(3000, following: [2])
+        try witness.hear(.absent)
+        #expect(witness.peers.silent == [2])
     }
 
     @Test func `a broker is silent from the timeout until it answers`() throws {
