@@ -77,9 +77,12 @@ package struct ClusterInspector {
 
         mutating func add(_ id: Int32, _ node: NodeProbe?) {
             guard let node else { return }
+            let response: DescribeNodeResponse? = node.alerts()
+            // Another node may have taken over the address of one that is gone.
+            guard response?.nodeId ?? id == id else { return }
             reached.insert(id)
             versions[id] = node.impliedVersion
-            guard let response = node.alerts() else { return }
+            guard let response else { return }
             alerts.append(response)
             if !response.version.isEmpty { versions[id] = response.version }
         }

@@ -7,13 +7,13 @@ package struct ClusterNode: Equatable {
     /// How fully the node takes part in the cluster.
     package enum State: String {
         case up
-        /// It has not had all metadata for a while.
+        /// It runs, but has not had all metadata for a while, or does not ask for it.
         case behind
-        /// It follows the metadata, but clients cannot use it.
+        /// It runs, but clients cannot use it.
         case fenced
         /// It takes part as far as the leader knows, but does not answer at its address.
         case unreachable
-        /// It does not ask for metadata, or is fenced and does not answer.
+        /// It does not answer, and is fenced or does not ask for metadata.
         case down
     }
 
@@ -38,6 +38,8 @@ package struct ClusterNode: Equatable {
     var awaitingPartitions = 0
     /// A data directory is full, has failed or hangs.
     var hasDiskFault = false
+    /// It answers this client, but does not ask the controller for metadata.
+    var isUnheard: Bool = false
     /// The node's vote belongs to a data directory that it no longer uses.
     var hasNewDirectory = false
 
@@ -48,12 +50,13 @@ package struct ClusterNode: Equatable {
         isVoter == true && state == .up && !hasNewDirectory && !hasDiskFault
     }
 
-    /// Corrects the leader's view, which can be seconds old, by whether the broker answers now.
+    /// Corrects the leader's view, which can be seconds old, by whether the node answers now.
     mutating func note(isReached: Bool, isFenced: Bool) {
         if !isReached, state != .down {
             state = isFenced ? .down : .unreachable
-        } else if isReached, !isFenced, state == .down, lag ?? 0 > 0 {
-            state = .behind
+        } else if isReached, state == .down {
+            state = isFenced ? .fenced : .behind
+            isUnheard = true
         }
     }
 

@@ -18,8 +18,14 @@ extension ClusterOverview {
         case .leader: leader == nil ? [missingLeader] : []
         case .absentNodes: nodes.filter(\.isAbsent).compactMap { problem(of: $0, options) }
         case .alertsOfNodes: alerts.flatMap(\.problems).filter { $0.node != nil }
+        case .brokenLinks: links.problems
         case .runningNodes: nodes.filter { !$0.isAbsent }.compactMap { problem(of: $0, options) }
         case .alertsOfPartitions: alerts.flatMap(\.problems).filter { $0.node == nil }
+        case .stalledPartitions:
+            outage(
+                of: stalledPartitions, "with an in-sync replica that cannot reach the leader",
+                advice: "Writes with acks=all wait until the link works again, or until one of the "
+                    + "two has left the in-sync set.", options)
         case .minInSyncReplicas:
             outage(
                 of: writes.refusing, "below min.insync.replicas",
@@ -184,6 +190,12 @@ extension ClusterOverview {
         }
         switch node.state {
         case .up: return nil
+        case .behind where node.isUnheard, .fenced where node.isUnheard:
+            return ClusterProblem(
+                node: node.id,
+                sentence: "node \(node.id) runs, but the controller does not hear from it",
+                advice: "Check its log, and the network from it to "
+                    + (leader.map { "node \($0)." } ?? "the voters."))
         case .behind:
             return ClusterProblem(
                 node: node.id,

@@ -21,6 +21,8 @@ package struct ClusterOverview {
     let failedPartitions: [String]
     /// Partitions without a leader, with a replica that works but may lack records.
     let strandedPartitions: [String]
+    /// Partitions with a replica in sync that cannot reach the leader.
+    let stalledPartitions: [String]
     /// Partitions whose brokers were all removed from the cluster.
     let lostPartitions: [String]
     /// Partitions with a replica that is not in sync, although its node shows no problem.
@@ -32,6 +34,7 @@ package struct ClusterOverview {
     /// Users' topics that have one replica only, although there are more brokers.
     let singleTopics: [String]
     let sharedRacks: SharedRacks
+    let links: BrokenLinks
     /// All topics that the client may see.
     package let topics: [TopicSummary]
     let writes: WriteAvailability
@@ -55,7 +58,7 @@ package struct ClusterOverview {
     /// The grace period keeps a node that is only one fetch late from being reported.
     static let maxLagMs: Int64 = 5000
 
-    /// `reached` are the brokers that answered this client; nil if they were not tried.
+    /// `reached` are the nodes that answered this client; nil if they were not tried.
     init(
         _ cluster: DescribeClusterResponse, _ metadata: MetadataResponse,
         _ quorum: (quorum: Quorum, nodes: [DescribeQuorumResponse.Nodes])?,
@@ -84,10 +87,15 @@ package struct ClusterOverview {
             for id in nodes.keys where nodes[id]?.isVoter == nil { nodes[id]?.isVoter = false }
         }
         if let reached {
-            for id in cluster.brokers.map(\.brokerId) {
+            // A separate controller may have an address that only nodes can reach.
+            for id in reached.union(cluster.brokers.map(\.brokerId)) {
                 nodes[id]?.note(isReached: reached.contains(id), isFenced: fenced.contains(id))
             }
         }
+        links = BrokenLinks(
+            alerts, running: Set(nodes.values.filter { $0.isBroker && $0.state != .down }.map(\.id))
+        )
+        stalledPartitions = links.stalledPartitions(in: metadata)
         for alert in alerts where alert.hasDiskFault {
             nodes[alert.nodeId]?.hasDiskFault = true
         }
@@ -107,7 +115,7 @@ package struct ClusterOverview {
         }
         underReplicated = Self.underReplicated(in: metadata, nodes, adding: adding)
         writes = WriteAvailability(metadata, minimums: minimums, adding: adding) { [nodes] id in
-            nodes[id].map { $0.state != .down && !$0.hasDiskFault } ?? false
+            nodes[id].map { $0.state != .down && !$0.isUnheard && !$0.hasDiskFault } ?? false
         }
         var failed: [String] = []
         var lost: [String] = []
@@ -181,9 +189,12 @@ package struct ClusterOverview {
     /// What a restart of the node would mean; nil if the node is down.
     package func restart(of node: ClusterNode) -> RestartForecast? {
         guard node.state != .down else { return nil }
-        let others = voters.count { $0.canVote && $0.id != node.id }
+        let others: [Int32] = voters.filter { $0.canVote && $0.id != node.id }.map(\.id)
+        let canElect: Bool = others.contains { candidate in
+            others.count { !links.isBroken(from: $0, to: candidate) } >= majority
+        }
         return RestartForecast(
-            keepsMajority: leader != nil && others >= majority,
+            keepsMajority: leader != nil && canElect,
             offlinePartitions: node.solePartitions,
             refusingPartitions: writes.dependents[node.id, default: 0], isAlone: nodes.count == 1)
     }

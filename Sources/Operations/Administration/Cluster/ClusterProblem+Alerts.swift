@@ -40,8 +40,10 @@ extension DescribeNodeResponse {
         let stopping = kinds.filter { $0.alerts.contains(where: \.stopsWrites) }
         let others = kinds.filter { !$0.alerts.contains(where: \.stopsWrites) }
         return (stopping + others).flatMap { kind in
-            let alerts = kind.alerts.prefix(Self.shown)
-            let more = Int(kind.count) - alerts.count
+            // ``BrokenLinks`` puts together what all nodes say of a broker.
+            let links: Int = kind.alerts.count { kind.silentBroker(in: $0) != nil }
+            let alerts = kind.alerts.filter { kind.silentBroker(in: $0) == nil }.prefix(Self.shown)
+            let more = Int(kind.count) - links - alerts.count
             // The controller reports the elections of all partitions, and is not their cause.
             let isOwn = kind.name != NodeAlert.Kind.awaitedElection.rawValue
             return alerts.enumerated().map { index, alert in

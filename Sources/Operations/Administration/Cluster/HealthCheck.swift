@@ -3,7 +3,8 @@
 /// Each check names its rules in `examples/monitoring/alerts.yaml`, and a test looks them up there. So nothing can fail
 /// the command while Prometheus stays silent.
 package enum HealthCheck: CaseIterable, Sendable {
-    case leader, absentNodes, alertsOfNodes, runningNodes, alertsOfPartitions, minInSyncReplicas
+    case leader, absentNodes, alertsOfNodes, brokenLinks, runningNodes, alertsOfPartitions
+    case stalledPartitions, minInSyncReplicas
     case failedPartitions, strandedPartitions, lostPartitions, heldOutBrokers, inSyncReplicas,
         voters
 
@@ -13,7 +14,8 @@ package enum HealthCheck: CaseIterable, Sendable {
         case .leader: ["StromNoController"]
         case .absentNodes:
             ["StromDown", "StromBrokerFenced", "StromVoterDown", "StromBrokerUnreachable"]
-        case .alertsOfNodes, .alertsOfPartitions: ["StromNodeAlert"]
+        case .alertsOfNodes, .alertsOfPartitions, .brokenLinks, .stalledPartitions:
+            ["StromNodeAlert"]
         case .runningNodes: ["StromBrokerFenced", "StromNodeBehind", "StromVoteLost"]
         case .minInSyncReplicas: ["StromPartitionsRefuseWrites"]
         case .failedPartitions, .strandedPartitions, .lostPartitions: ["StromPartitionsOffline"]

@@ -19,7 +19,8 @@ struct ClusterOverviewTests {
     private func overview(
         voters: [Copy], observers: [Copy] = [], fenced: Set<Int32> = [],
         partitions: [(replicas: [Int32], inSync: [Int32], leader: Int32)] = [],
-        minimum: (count: Int, isOfTopic: Bool)? = nil, alerts: [DescribeNodeResponse] = []
+        minimum: (count: Int, isOfTopic: Bool)? = nil, alerts: [DescribeNodeResponse] = [],
+        reached: Set<Int32>? = nil
     ) -> ClusterOverview {
         var quorum = ClusterOverview.Quorum()
         quorum.leaderId = 1
@@ -45,7 +46,8 @@ struct ClusterOverviewTests {
         }
         return ClusterOverview(
             cluster(Set((voters + observers).map(\.node)), fenced: fenced), metadata(partitions),
-            (quorum, []), minimums: minimum.map { ["t": $0] } ?? [:], alerts: alerts)
+            (quorum, []), reached: reached, minimums: minimum.map { ["t": $0] } ?? [:],
+            alerts: alerts)
     }
 
     private func cluster(_ ids: Set<Int32>, fenced: Set<Int32>) -> DescribeClusterResponse {
@@ -77,6 +79,17 @@ struct ClusterOverviewTests {
         var metadata = MetadataResponse()
         metadata.topics = [topic]
         return metadata
+    }
+
+    /// The alerts of nodes that get no answer from these brokers.
+    private func silences(_ silent: [Int32: [Int32]]) -> [DescribeNodeResponse] {
+        silent.map { node, brokers in
+            var kind = DescribeNodeResponse.Kinds(name: "brokenLink", count: Int32(brokers.count))
+            kind.alerts = brokers.map { .init(subject: "\($0)") }
+            var told = DescribeNodeResponse(nodeId: node)
+            told.kinds = [kind]
+            return told
+        }
     }
 
     private func restarts(_ overview: ClusterOverview) -> [String] {
@@ -185,6 +198,51 @@ struct ClusterOverviewTests {
             ])
         #expect(
             problems[0].commands.first?.purpose.hasSuffix("only it has, in 1 partition") == true)
+    }
+
+    @Test func `broken links are named by their ends, with the partitions that wait for them`() {
+        func sentences(_ silent: [Int32: [Int32]]) -> [String] {
+            overview(
+                voters: [Copy(node: 1), Copy(node: 2), Copy(node: 3)],
+                partitions: [([3, 2], [3, 2], 3), ([2, 3], [2, 3], 2)], alerts: silences(silent)
+            ).problems().map(\.sentence)
+        }
+        let stalled = "1 partition with an in-sync replica that cannot reach the leader"
+        #expect(
+            sentences([1: [3], 2: [3]]) == [
+                "nodes 1 and 2 get no answer from node 3", "\(stalled): t:0",
+            ])
+        #expect(sentences([1: [3]]) == ["node 1 gets no answer from node 3"])
+        #expect(
+            sentences([3: [1, 2]]) == [
+                "node 3 gets no answer from any other broker", "\(stalled): t:1",
+            ])
+    }
+
+    @Test func `a restart is not safe if the other voters do not reach each other`() {
+        let overview = overview(
+            voters: [Copy(node: 1), Copy(node: 2), Copy(node: 3)],
+            alerts: silences([2: [3], 3: [2]]))
+        #expect(restarts(overview) == ["no: too few voters would remain", "safe", "safe"])
+    }
+
+    @Test func `the links to a node that is down are no problems of their own`() {
+        let overview = overview(
+            voters: [Copy(node: 1), Copy(node: 2), Copy(node: 3, ago: 4000)],
+            alerts: silences([1: [3], 2: [3]]), reached: [1, 2])
+        #expect(overview.problems().map(\.sentence) == ["node 3 is down"])
+    }
+
+    @Test(arguments: [false, true])
+    func `a node that answers is not down, though the controller does not hear it`(isFenced: Bool) {
+        let overview = overview(
+            voters: [Copy(node: 1)], observers: [Copy(node: 4, ago: 4000)],
+            fenced: isFenced ? [4] : [], reached: [1, 4])
+        #expect(overview.nodes.map(\.state) == [.up, isFenced ? .fenced : .behind])
+        #expect(
+            overview.problems().map(\.sentence) == [
+                "node 4 runs, but the controller does not hear from it"
+            ])
     }
 
     @Test func `a node with a bad disk is a problem, and the others cannot count on it`() {
