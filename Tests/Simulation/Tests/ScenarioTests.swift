@@ -43,6 +43,15 @@ struct ScenarioTests {
         try DerivedWorld(seed: seed).run(steps: 16)
     }
 
+    /// The seed 2 has a separate controller.
+    @Test(
+        arguments: [.noWayIn, .noWayOut, .hangingLoop] as [PauseWorld.Fault], [1, 2] as [UInt64])
+    func `Only a broker that answers nobody is withdrawn`(fault: PauseWorld.Fault, seed: UInt64)
+        throws
+    {
+        try PauseWorld(seed: seed, faults: [fault]).run(steps: 1)
+    }
+
     @Test func `A row expires unless it has changed`() throws {
         var expiryCount = 0
         for seed: UInt64 in [10, 14, 18, 22, 26, 30] {

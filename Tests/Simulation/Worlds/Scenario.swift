@@ -48,10 +48,11 @@ package struct Scenario: Sendable, CustomStringConvertible {
     package static let all = [
         Scenario("cluster", seeds: 100, steps: 40) { try ClusterWorld(seed: $0) },
         Scenario(
-            "pauses", seeds: 100, steps: 3,
+            "pauses", seeds: 150, steps: 3,
             minEventsPerSeed: [
-                "withdrawals": 0.02, "dropped followers": 0.05, "needed followers": 0.05,
-                "refused copies": 0.03, "leaders without a mark": 0.03, "nudges": 0.1,
+                "withdrawals": 0.02, "dropped followers": 0.035, "needed followers": 0.035,
+                "refused copies": 0.02, "leaders without a mark": 0.02, "nudges": 0.1,
+                "unreachable brokers": 0.03,
             ]
         ) { try PauseWorld(seed: $0) },
         Scenario("registry", seeds: 12, steps: 40) {

@@ -4,7 +4,9 @@ import os
 import struct
 import subprocess
 import tempfile
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager
+from pathlib import Path
 
 from lib.cluster import Cluster, Node, free_ports
 
@@ -17,10 +19,10 @@ SETTINGS = ["strom.loops=1", "auto.create.topics.enable=false", "broker.session.
 BALLAST = "ballast"
 
 
-def slow_disk_library(folder: str) -> str:
-    """Builds the library that delays the syncs of a broker, and returns its path."""
-    library = f"{folder}/slow-disk.so"
-    subprocess.run(["cc", "-shared", "-fPIC", "-O1", "-o", library, f"{HERE}/slow-disk.c"], check=True)
+def fault_library(folder: str) -> str:
+    """Builds the library that delays the syncs and stops the event loops of a broker, and returns its path."""
+    library = f"{folder}/faults.so"
+    subprocess.run(["cc", "-shared", "-fPIC", "-O1", "-o", library, f"{HERE}/slow-disk.c", f"{HERE}/hanging-loops.c"], check=True)
     return library
 
 
@@ -36,6 +38,7 @@ class FaultyNode(Node):
         super().__init__(settings, port=port)
         self.number = number
         self.library, self.delay, self.disk = library, f"{self.home}/delay", f"{self.home}/disk"
+        self.hang_flag: Path = Path(self.home, "hanging")
         self.slow_down(0)
         os.mkdir(self.disk)
         mount = ["mount", "-t", "tmpfs", "-o", f"size={self.disk_bytes}", "strom-test", self.disk]
@@ -50,7 +53,17 @@ class FaultyNode(Node):
         return f"{self.disk}/data"
 
     def command(self) -> list[str]:
-        return ["env", f"LD_PRELOAD={self.library}", f"SLOW_DISK={self.delay}", *super().command()]
+        return ["env", f"LD_PRELOAD={self.library}", f"SLOW_DISK={self.delay}", f"HANGING_LOOPS={self.hang_flag}",
+                *super().command()]
+
+    @contextmanager
+    def hanging_loops(self) -> Iterator[None]:
+        """Stops the event loops, while heartbeats and the broker's own fetches go on."""
+        self.hang_flag.touch()
+        try:
+            yield
+        finally:
+            self.hang_flag.unlink()
 
     def slow_down(self, seconds: float) -> None:
         """Has each sync take so much longer from now on."""
@@ -85,27 +98,39 @@ class FaultyNode(Node):
 
 
 class FaultyCluster(Cluster):
-    """Brokers that reach each other through `links`, and their clients directly."""
+    """Brokers that reach each other through `links`, and their clients directly.
+
+    With `has_separate_controller`, node 1 is the only voter and no broker.
+    """
 
     nodes: list[FaultyNode]
 
-    def __init__(self, count: int, settings: Sequence[str] = (), voter_count: int | None = None):
+    def __init__(self, count: int, settings: Sequence[str] = (), voter_count: int | None = None,
+                 has_separate_controller: bool = False):
         self.links, self.scratch = Links(), tempfile.TemporaryDirectory(prefix="strom-faults-")
-        library = slow_disk_library(self.scratch.name)
+        library = fault_library(self.scratch.name)
+        voter_count = 1 if has_separate_controller else voter_count
         ports = list(free_ports(3 * count))
         doors = ports[2 * count :]
         voters = ",".join(f"{number}@127.0.0.1:{door}" for number, door in enumerate(doors[:voter_count], 1))
         super().__init__([])
         for number, (clients, peers, door) in enumerate(zip(ports, ports[count:], doors), 1):
-            own = [
-                f"node.id={number}",
-                f"controller.quorum.voters={voters}",
-                "inter.broker.listener.name=PEERS",
-                "listener.security.protocol.map=CLIENTS:PLAINTEXT,PEERS:PLAINTEXT",
-                f"listeners=CLIENTS://127.0.0.1:{clients},PEERS://127.0.0.1:{peers}",
-                f"advertised.listeners=CLIENTS://127.0.0.1:{clients},PEERS://127.0.0.1:{door}",
-            ]
-            node = FaultyNode(number, [*SETTINGS, *settings, *own], clients, library)
+            own = {
+                "node.id": number,
+                "controller.quorum.voters": voters,
+                "inter.broker.listener.name": "PEERS",
+                "listener.security.protocol.map": "CLIENTS:PLAINTEXT,PEERS:PLAINTEXT",
+                "listeners": f"CLIENTS://127.0.0.1:{clients},PEERS://127.0.0.1:{peers}",
+                "advertised.listeners": f"CLIENTS://127.0.0.1:{clients},PEERS://127.0.0.1:{door}",
+            }
+            if has_separate_controller:
+                own["listener.security.protocol.map"] += ",CONTROLLER:PLAINTEXT"
+                own |= {"controller.listener.names": "CONTROLLER", "process.roles": "broker"}
+                if number == 1:
+                    own |= {"process.roles": "controller", "listeners": f"CONTROLLER://127.0.0.1:{peers}",
+                            "advertised.listeners": f"CONTROLLER://127.0.0.1:{door}"}
+            lines: list[str] = [f"{name}={value}" for name, value in own.items()]
+            node = FaultyNode(number, [*SETTINGS, *settings, *lines], clients, library)
             self.nodes.append(node)
             self.links.add(number, node, door, peers)
         self.start()

@@ -1,7 +1,8 @@
 """The connections between brokers: a proxy in front of each broker, through which only the others connect.
 
 Each direction between two brokers can be cut. A cut link keeps its connections and holds their bytes back, as a
-network does that loses packets.
+network does that loses packets. So can the calls of one broker to another, as by a firewall: the connections that the
+other one makes still work.
 """
 
 import asyncio
@@ -15,13 +16,15 @@ from typing import Any
 from lib.cluster import Node
 
 Link = tuple[int, int]
+# A link, or a link and the word "calls".
+Gate = Link | tuple[int, int, str]
 
 
 class Links:
     def __init__(self) -> None:
         self.loop = asyncio.new_event_loop()
         self.nodes: dict[int, Node] = {}
-        self.gates: dict[Link, asyncio.Event] = {}
+        self.gates: dict[Gate, asyncio.Event] = {}
         self.doors: dict[int, tuple[int, int]] = {}
         self.servers: dict[int, asyncio.Server] = {}
         self.thread = threading.Thread(target=self.loop.run_forever, daemon=True)
@@ -47,15 +50,21 @@ class Links:
         """Has connections refused, as they are where no process listens."""
         self.loop.call_soon_threadsafe(self.servers[number].close)
 
-    def cut(self, *links: Link) -> None:
+    def cut(self, *links: Gate) -> None:
         for link in links:
             self.loop.call_soon_threadsafe(self.gate(link).clear)
 
-    def restore(self, *links: Link) -> None:
+    def restore(self, *links: Gate) -> None:
         for link in links:
             self.loop.call_soon_threadsafe(self.gate(link).set)
 
-    def gate(self, link: Link) -> asyncio.Event:
+    def block_calls(self, *links: Link) -> None:
+        self.cut(*((*link, "calls") for link in links))
+
+    def allow_calls(self, *links: Link) -> None:
+        self.restore(*((*link, "calls") for link in links))
+
+    def gate(self, link: Gate) -> asyncio.Event:
         if link not in self.gates:
             self.gates.setdefault(link, asyncio.Event()).set()
         return self.gates[link]
@@ -79,15 +88,17 @@ class Links:
             except OSError:
                 return writer.close()
             await asyncio.gather(
-                self.pass_on(reader, back, (source, number)), self.pass_on(there, writer, (number, source)))
+                self.pass_on(reader, back, (source, number), (source, number, "calls")),
+                self.pass_on(there, writer, (number, source)))
 
         self.servers[number] = await asyncio.start_server(connect, "127.0.0.1", door)
 
-    async def pass_on(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter, link: Link) -> None:
+    async def pass_on(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter, *gates: Gate) -> None:
         try:
             while True:
                 data = await reader.read(1 << 18)
-                await self.gate(link).wait()
+                for gate in gates:
+                    await self.gate(gate).wait()
                 if not data:
                     break
                 writer.write(data)

@@ -11,7 +11,7 @@ from concurrent.futures import Future, ThreadPoolExecutor
 from contextlib import contextmanager
 
 from lib.cluster import Cluster, private_network
-from lib.faults.brokers import SETTINGS, FaultyNode, slow_disk_library
+from lib.faults.brokers import SETTINGS, FaultyNode, fault_library
 
 # Below the ports that the kernel gives to connections, so that none takes the port of a stopped node.
 PORT, ADMIN_PORT = 19792, 19744
@@ -123,7 +123,7 @@ class Fleet(Cluster):
         # Also those that have left, and clones: their logs tell of a failure.
         self.all: list[Machine] = []
         self.scratch, self.starts = tempfile.TemporaryDirectory(prefix="strom-operator-"), ThreadPoolExecutor(8)
-        self.library = slow_disk_library(self.scratch.name)
+        self.library = fault_library(self.scratch.name)
 
     @property
     def bootstrap(self) -> str:

@@ -135,6 +135,12 @@ final class ClusterNode {
         let node = try Node(startup, directories, now: stage.wallTime(at: index), threads: false) {
             environment throws(Failure) in
             equip(&environment, on: stage, world.store)
+            let own: Endpoint = .init(
+                name: world.settings.listener(of: self), host: address.host, port: address.port,
+                securityProtocol: 0)
+            environment.endpoints = world.settings.isBroker(self) ? [own] : []
+            environment.nodeEndpoints = environment.endpoints
+            environment.controllerEndpoints = world.settings.isBroker(self) ? [] : [own]
             if let journal = world.journal { environment.journalLimits = journal }
             let link = world.diskless == nil ? nil : StoreLink(from: self, in: world)
             environment.services = Services.all(
@@ -162,10 +168,6 @@ final class ClusterNode {
         let number = lives
         let disks = disks
         let clusterID = environment.clusterID
-        environment.endpoints = [
-            Endpoint(name: "PLAINTEXT", host: address.host, port: address.port, securityProtocol: 0)
-        ]
-        environment.nodeEndpoints = environment.endpoints
         environment.memory = 0
         environment.clock = { stage.instant(at: node) }
         environment.network = { _, timer in

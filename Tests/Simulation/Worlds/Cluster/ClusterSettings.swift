@@ -10,6 +10,8 @@ struct ClusterSettings {
     /// How many nodes found the cluster; the settings name only these.
     private(set) var founders: Int
     var hasZones = false
+    /// Whether node 1 is only a controller, and all others are only brokers.
+    private(set) var hasSeparateController: Bool = false
     private var environment: [String: String] = [:]
     private var values = [
         "num.recovery.threads.per.data.dir": "1", "offsets.topic.num.partitions": "1",
@@ -19,6 +21,8 @@ struct ClusterSettings {
         "transaction.state.log.num.partitions": "2", "log.cleaner.dedupe.buffer.size": "1048576",
         "transaction.abort.timed.out.transaction.cleanup.interval.ms": "1000",
     ]
+
+    static let controllerListener: String = "CONTROLLER"
 
     init(founders: Int, hasStore: Bool, _ random: inout SeededGenerator) {
         self.founders = founders
@@ -78,6 +82,25 @@ struct ClusterSettings {
         values["remote.log.manager.task.retry.backoff.max.ms"] = "2000"
     }
 
+    /// Makes node 1 the only voter, and no broker.
+    mutating func separateController() {
+        hasSeparateController = true
+        namesVoters = true
+        founders = 1
+        environment["CLUSTER_ID"] = "4L6g3nShT-eMCtK--X86sw"
+        values["controller.quorum.auto.join.enable"] = "false"
+        values["controller.listener.names"] = Self.controllerListener
+        values["listener.security.protocol.map"] =
+            "PLAINTEXT:PLAINTEXT,\(Self.controllerListener):PLAINTEXT"
+    }
+
+    func isBroker(_ node: ClusterNode) -> Bool { !hasSeparateController || node.id != 1 }
+
+    /// The name of a node's only listener.
+    func listener(of node: ClusterNode) -> String {
+        isBroker(node) ? "PLAINTEXT" : Self.controllerListener
+    }
+
     /// Lets only faults change leaders.
     mutating func keepLeaders() { values["auto.leader.rebalance.enable"] = "false" }
 
@@ -92,8 +115,11 @@ struct ClusterSettings {
         var values = values
         values["node.id"] = "\(node.id)"
         values["log.dirs"] = node.paths.joined(separator: ",")
-        values["listeners"] = "PLAINTEXT://\(node.address)"
+        values["listeners"] = "\(listener(of: node))://\(node.address)"
         values["advertised.listeners"] = values["listeners"]
+        if hasSeparateController {
+            values["process.roles"] = isBroker(node) ? "broker" : "controller"
+        }
         if node.hasLastRelease {
             values["controller.quorum.fetch.timeout.ms"] = "2000"
             values["strom.broker.silence.timeout.ms"] = "0"

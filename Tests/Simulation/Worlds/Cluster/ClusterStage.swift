@@ -26,6 +26,8 @@ final class ClusterStage: Sendable {
         var errors: [Int64]
         /// How much later than other messages the metadata log reaches a node.
         var metadataDelaysMs: [Int: Int64] = [:]
+        /// Pairs of machines: the requests of the first to the second are lost, but not its replies to that one.
+        var blockedCalls: Set<[Int]> = []
         var listeners: [Listener] = []
         /// The open connections, and some that have ended.
         var connections: [SimulatedConnection] = []

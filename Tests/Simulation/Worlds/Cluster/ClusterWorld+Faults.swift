@@ -67,6 +67,7 @@ extension ClusterWorld {
     func endFaults() {
         stage.state.withLock { state in
             state.network.restoreLinks()
+            state.blockedCalls = []
             state.network.loss = 0
             state.network.lateness = 0
             state.metadataDelaysMs = [:]
@@ -104,7 +105,16 @@ extension ClusterWorld {
         node.missed = []
     }
 
+    /// Stops the event loop of a node until ``resume(_:)``.
+    func hangLoop(of node: ClusterNode) {
+        note("the loop of \(node.name) hangs")
+        node.life?.hasHangingLoop = true
+    }
+
     func resume(_ node: ClusterNode) {
+        if let life = node.life, exchange(&life.hasHangingLoop, with: false) {
+            stage.add(to: (life.node, life.number), within: 0..<1) { $0.turn() }
+        }
         guard let missed = node.missed else { return }
         note("node \(node.index + 1) goes on")
         node.missed = nil

@@ -13,6 +13,9 @@ extension ClusterWorld {
     /// The machines that belong to the cluster.
     var nodes: [ClusterNode] { machines.filter(\.isMember) }
 
+    /// Those of them that are brokers.
+    var brokerNodes: [ClusterNode] { nodes.filter(settings.isBroker) }
+
     func node(withID id: Int32) -> ClusterNode? { machines.first { $0.id == id && $0.isMember } }
 
     /// Sets up a machine with an address of its own; it is off, and does not belong to the cluster yet.
@@ -21,7 +24,9 @@ extension ClusterWorld {
         node.isMember = false
         node.isKeptOff = true
         machines.append(node)
-        stage.listen(at: PeerAddress(node.address), machine: node.index)
+        stage.listen(
+            at: PeerAddress(node.address), machine: node.index,
+            listener: settings.listener(of: node))
         return node
     }
 

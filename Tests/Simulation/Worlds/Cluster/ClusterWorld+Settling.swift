@@ -58,7 +58,7 @@ extension ClusterWorld {
             && brokers.count { $0.controller.isActive } == 1
             && brokers.allSatisfy { broker in
                 broker.image.offset == brokers[0].image.offset
-                    && broker.image.liveBrokers.count == nodes.count
+                    && broker.image.liveBrokers.count == brokerNodes.count
             }
     }
 

@@ -101,14 +101,17 @@ package final class ClusterWorld: SeededWorld {
     package init(
         seed: UInt64, hasRegistry: Bool = false, hasLake: Bool = false, hasQueues: Bool = false,
         hasBalancer: Bool = false, isSmall: Bool = false, isDiskless: Bool = false,
-        hasZones: Bool = false, hasPauses: Bool = false, isHeldBack: Bool = false
+        hasZones: Bool = false, hasPauses: Bool = false, isHeldBack: Bool = false,
+        hasSeparateController: Bool = false
     ) throws {
         self.hasQueues = hasQueues
         schemas = hasRegistry ? Schemas((0, [:])) : nil
         random = SeededGenerator(seed: seed)
         let diskless = isDiskless ? DisklessCluster(seed: random.next()) : nil
         self.diskless = diskless
-        let count = hasBalancer ? 5 : isSmall ? diskless?.nodeCount ?? 3 : random.pick([3, 3, 5])
+        let brokerCount: Int =
+            hasBalancer ? 5 : isSmall ? diskless?.nodeCount ?? 3 : random.pick([3, 3, 5])
+        let count: Int = brokerCount + (hasSeparateController ? 1 : 0)
         plan = hasRegistry || hasBalancer || isSmall || hasPauses ? [] : Operator.plan(of: seed)
         // A procedure may need another machine.
         stage = ClusterStage(
@@ -137,6 +140,7 @@ package final class ClusterWorld: SeededWorld {
         if hasQueues { settings.shortenLocks() }
         if hasPauses { settings.keepLeaders() }
         if isHeldBack { settings.holdBack() }
+        if hasSeparateController { settings.separateController() }
         settings.hasZones = hasZones
         if hasBalancer {
             settings.balanceQuickly()

@@ -28,6 +28,8 @@ final class SimulatedProcess: @unchecked Sendable {
     let disks: [SimulatedDisk]
     let stage: ClusterStage
     let checkers: RecordCheckers
+    /// Whether the event loop stands still while the other threads go on.
+    var hasHangingLoop: Bool = false
     private var sync = PlannedSync.none
     private var hasTurnForEvents = false
     /// When the next turn for a deadline is planned.
@@ -69,12 +71,15 @@ final class SimulatedProcess: @unchecked Sendable {
     // MARK: The event loop
 
     /// Runs a turn of the gateway now.
-    func turn() { gateway.turn(at: now, wallTime) }
+    func turn() {
+        if !hasHangingLoop { gateway.turn(at: now, wallTime) }
+    }
 
     /// Plans the next turns: soon if there are events, and at the first deadline.
     ///
     /// Other threads go on meanwhile.
     func planTurn() {
+        guard !hasHangingLoop else { return }
         if !hasTurnForEvents, gateway.hasEvents {
             hasTurnForEvents = true
             stage.add(to: (node, number), within: 0..<2_000) { process in

@@ -17,8 +17,8 @@ struct EarlyChanges {
     }
 
     var allowance: Allowance
-    /// Whether a broker was fenced, or has begun to shut down.
-    private(set) var hasFenced: Bool = false
+    /// Whether a broker was fenced, has begun to shut down, or has been out of reach for about a session.
+    var hasSessionEnded: Bool = false
     /// How many images have had a new leader.
     private(set) var moveCount: Int = 0
     private var image: MetadataImage
@@ -38,14 +38,14 @@ struct EarlyChanges {
     mutating func check(_ new: MetadataImage, at now: Int64) throws(Breach) {
         guard new.offset > image.offset else { return }
         let old: MetadataImage = exchange(&image, with: new)
-        if !hasFenced, let fenced = new.brokers.values.first(where: { !$0.isUsable }) {
-            hasFenced = true
+        if !hasSessionEnded, let fenced = new.brokers.values.first(where: { !$0.isUsable }) {
+            hasSessionEnded = true
             try hold(
                 "PA1", allowance == .everything || now - start >= Self.minSessionUs,
                 "broker \(fenced.id) is fenced after \((now - start) / 1_000) ms")
         }
         let mayWithdraw: Bool = new.clusterVersion >= 5 && allowance == .withdrawals
-        let isEarly: Bool = !hasFenced && allowance != .everything
+        let isEarly: Bool = !hasSessionEnded && allowance != .everything
         for broker in new.brokers.values where broker.heldOut != nil && isEarly {
             try hold("PA3", mayWithdraw, "broker \(broker.id) is held out at \(new.offset)")
         }

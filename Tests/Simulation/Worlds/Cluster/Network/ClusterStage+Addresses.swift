@@ -45,15 +45,23 @@ extension ClusterStage {
 
     /// One of the addresses with which clients begin.
     var anyAddress: PeerAddress? {
-        state.withLock { $0.listeners.isEmpty ? nil : $0.random.pick($0.listeners).address }
+        state.withLock { state in
+            let open: [Listener] = state.listeners.filter {
+                $0.name != ClusterSettings.controllerListener
+            }
+            return open.isEmpty ? nil : state.random.pick(open).address
+        }
     }
 
     /// How many microseconds a message takes; nil if it is lost.
     ///
     /// No cut concerns clients.
-    func delay(from sender: ConnectionEnd, to receiver: ConnectionEnd) -> Int64? {
+    func delay(from sender: ConnectionEnd, to receiver: ConnectionEnd, isRequest: Bool) -> Int64? {
         state.withLock { state in
-            if let from = sender.machine, let to = receiver.machine, state.network.isCut(from, to) {
+            if let from = sender.machine, let to = receiver.machine,
+                state.network.isCut(from, to)
+                    || isRequest && state.blockedCalls.contains([from, to])
+            {
                 return nil
             }
             return state.network.delay(&state.random)

@@ -51,8 +51,9 @@ final class SimulatedConnection: @unchecked Sendable {
         target = stage.listener(at: address).map { listener in
             let broker = ConnectionEnd.machine(listener.machine)
             return (
-                listener.name, SimulatedStream(from: origin, to: broker, on: stage),
-                SimulatedStream(from: broker, to: origin, on: stage)
+                listener.name,
+                SimulatedStream(from: origin, to: broker, carriesRequests: true, on: stage),
+                SimulatedStream(from: broker, to: origin, carriesRequests: false, on: stage)
             )
         }
         stage.add(self)

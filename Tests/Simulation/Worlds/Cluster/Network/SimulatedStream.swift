@@ -8,6 +8,7 @@ final class SimulatedStream: @unchecked Sendable {
 
     private let sender: ConnectionEnd
     private let receiver: ConnectionEnd
+    private let carriesRequests: Bool
     private let stage: ClusterStage
     private var unsent: [Arrival] = []
     private var underWay: [Arrival] = []
@@ -17,9 +18,13 @@ final class SimulatedStream: @unchecked Sendable {
     private var isFinished = false
     private var isBroken = false
 
-    init(from sender: ConnectionEnd, to receiver: ConnectionEnd, on stage: ClusterStage) {
+    init(
+        from sender: ConnectionEnd, to receiver: ConnectionEnd, carriesRequests: Bool,
+        on stage: ClusterStage
+    ) {
         self.sender = sender
         self.receiver = receiver
+        self.carriesRequests = carriesRequests
         self.stage = stage
     }
 
@@ -51,7 +56,8 @@ final class SimulatedStream: @unchecked Sendable {
 
     private func transmit() {
         while !unsent.isEmpty {
-            guard let delay = stage.delay(from: sender, to: receiver) else { return lose() }
+            guard let delay = stage.delay(from: sender, to: receiver, isRequest: carriesRequests)
+            else { return lose() }
             losses = 0
             underWay.append(unsent.removeFirst())
             lastArrival = max(lastArrival, stage.now + delay)

@@ -12,12 +12,19 @@ internal import Syscalls
 ///
 /// With one fault at a time it is known what must not change before a session ends (``EarlyChanges``), and what must.
 /// Each fault gets its own topics and clients (``Trial``), beside those of every ``ClusterWorld``. Every fourth cluster
-/// begins at the level of version 0.5.0. Its faults meet nodes of that version, or the new level on its way.
+/// begins at the level of version 0.5.0. Its faults meet nodes of that version, or the new level on its way. Another
+/// fourth has a separate controller.
 package final class PauseWorld: SeededWorld {
-    private enum Fault: CaseIterable {
+    /// What befalls a node.
+    package enum Fault: CaseIterable, Sendable {
         case pause
         case isolation
         case cutLink
+        /// No node can call the victim, which can call them all.
+        case noWayIn
+        /// The victim can call no node, though all can call it.
+        case noWayOut
+        case hangingLoop
         case pauseOfAll
         case pauseOfOthers
         case stutter
@@ -27,14 +34,16 @@ package final class PauseWorld: SeededWorld {
         var allowance: EarlyChanges.Allowance {
             switch self {
             case .pauseOfAll: .nothing
-            case .cutLink: .drops
-            case .pause, .isolation, .pauseOfOthers, .stutter, .secondLoss: .withdrawals
+            case .cutLink, .noWayOut: .drops
+            case .pause, .isolation, .noWayIn, .hangingLoop, .pauseOfOthers, .stutter, .secondLoss:
+                .withdrawals
             }
         }
     }
 
     private let world: ClusterWorld
     private let seed: UInt64
+    private let faults: [Fault]
     private var random: SeededGenerator
     private var trialCount: Int = 0
     /// From when on a silent broker must be withdrawn; nil at the level of version 0.5.0.
@@ -43,11 +52,14 @@ package final class PauseWorld: SeededWorld {
 
     package var trace: [String] { world.trace }
 
-    package init(seed: UInt64) throws {
+    package init(seed: UInt64, faults: [Fault] = Fault.allCases) throws {
         self.seed = seed
+        self.faults = faults
         random = SeededGenerator(seed: ~seed)
         withdrawsFrom = seed % 4 == 3 ? nil : 0
-        world = try ClusterWorld(seed: seed, hasPauses: true, isHeldBack: withdrawsFrom == nil)
+        world = try ClusterWorld(
+            seed: seed, hasPauses: true, isHeldBack: withdrawsFrom == nil,
+            hasSeparateController: seed % 4 == 2)
     }
 
     package func run(steps: Int) throws {
@@ -58,7 +70,7 @@ package final class PauseWorld: SeededWorld {
         for step in 0..<count {
             let raisesLevel: Bool = withdrawsFrom == nil && step >= raisedFrom
             if raisesLevel { try replaceLastRelease() }
-            let fault: Fault = random.pick(raisesLevel ? [.pause, .isolation] : Fault.allCases)
+            let fault: Fault = random.pick(raisesLevel ? [.pause, .isolation] : faults)
             try run(fault, raisingLevel: raisesLevel)
         }
         try world.settleClients()
@@ -86,6 +98,15 @@ package final class PauseWorld: SeededWorld {
             world.silence(trial.victim)
             try awaitWithdrawal(in: trial, durationMs: durationMs)
         case .cutLink: try cutLink(in: trial, durationMs: durationMs)
+        case .noWayIn:
+            blockCalls(from: world.nodes, to: [trial.victim])
+            try awaitReplacement(in: trial)
+        case .noWayOut:
+            blockCalls(from: [trial.victim], to: world.nodes)
+            try world.pass(durationMs)
+        case .hangingLoop:
+            world.hangLoop(of: trial.victim)
+            try awaitReplacement(in: trial)
         case .pauseOfAll: try pauseAll(durationMs: min(durationMs, 6_000))
         case .pauseOfOthers: try pauseOthers(in: trial)
         case .stutter:
@@ -139,6 +160,41 @@ package final class PauseWorld: SeededWorld {
         }
         try registerCopy(of: trial.victim)
         try world.pass(durationMs - limitMs)
+    }
+
+    private func blockCalls(from callers: [ClusterNode], to targets: [ClusterNode]) {
+        world.note("calls of \(callers.map(\.id)) to \(targets.map(\.id)) are lost")
+        let pairs: [[Int]] = callers.flatMap { caller in
+            targets.filter { $0 !== caller }.map { [caller.index, $0.index] }
+        }
+        world.stage.state.withLock { $0.blockedCalls = Set(pairs) }
+    }
+
+    /// PA3, PA9: a broker that answers nobody, but sends its own requests, is borne with for two seconds.
+    ///
+    /// Then it is withdrawn, and after a session it leads nothing that another broker could lead.
+    private func awaitReplacement(in trial: Trial) throws {
+        let victim: ClusterNode = trial.victim
+        let isController: Bool = world.activeController === victim
+        try world.pass(1_800)
+        try hold(
+            "PA3", isController || trial.states(of: trial.usual)[0].leader == victim.id,
+            "\(victim.name) is withdrawn although it may only be busy")
+        guard let withdrawsFrom, withdrawsFrom <= world.stage.now, random.happens(0.8) else {
+            return
+        }
+        try world.wait(
+            "\(victim.name) stays in sync", breaking: "PA9", seconds: isController ? 7 : 4
+        ) {
+            !trial.states(of: trial.usual).flatMap(\.isr).contains(victim.id)
+        }
+        count("unreachable brokers")
+        guard random.happens(0.5) else { return }
+        try world.pass(5_000)
+        world.earlyChanges?.hasSessionEnded = true
+        try world.wait("\(victim.name) keeps leading", breaking: "PA9", seconds: 5) {
+            !trial.leaders.contains(victim.id)
+        }
     }
 
     /// PA4: a copy of a broker does not take its place during its session.

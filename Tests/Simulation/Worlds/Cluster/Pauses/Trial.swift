@@ -26,7 +26,7 @@ final class Trial {
 
     init(_ number: Int, in world: ClusterWorld, _ random: inout SeededGenerator) throws {
         self.world = world
-        let nodes: [ClusterNode] = world.nodes.shuffled(using: &random)
+        let nodes: [ClusterNode] = world.brokerNodes.shuffled(using: &random)
         victim = nodes[0]
         leader = nodes[1]
         third = nodes[2]
@@ -59,6 +59,9 @@ final class Trial {
     func states(of topic: SharedTopic) -> [PartitionImage] {
         world.newestImage?.topics[topic.id].map { Array($0.allPartitions) } ?? []
     }
+
+    /// The leaders of all partitions that have more than one replica.
+    var leaders: [Int32] { [usual, hasty, tight[0]].flatMap(states).map(\.leader) }
 
     // MARK: Clients
 
@@ -129,7 +132,7 @@ final class Trial {
                     "\(client.name) has had \(client.nudgeCount) nudges for \(changes.moveCount) failovers"
                 )
                 events["nudges", default: 0] += client.nudgeCount
-            } else if !changes.hasFenced {
+            } else if !changes.hasSessionEnded {
                 try hold("PA2", lost.isEmpty, lostNothing)
                 if client !== latecomer || state.leaderEpoch.rawValue == 0 {
                     try checkUndisturbed(client, stored, "PA2")
