@@ -28,6 +28,8 @@ final class ClusterStage: Sendable {
         var metadataDelaysMs: [Int: Int64] = [:]
         /// Nil unless the threads and the markers of a node race each other.
         var races: Races?
+        /// Pairs of machines: the requests of the first to the second are lost, but not its replies to that one.
+        var blockedCalls: Set<[Int]> = []
         var listeners: [Listener] = []
         /// The open connections, and some that have ended.
         var connections: [SimulatedConnection] = []
