@@ -1,6 +1,6 @@
 /// Why the controller lets other brokers work in the place of one that it has not fenced (decision 36).
 package enum HoldReason: Int8, Sendable {
-    /// It has not answered the controller and another broker; it leaves the in-sync sets and the lead.
+    /// It has not answered two other nodes; it leaves the in-sync sets and the lead.
     case silent = 1
     /// Two leaders have dropped it as a slow follower; it gives up the lead.
     case slow = 2
