@@ -30,7 +30,7 @@ import Testing
         starts.find(for: ShareStatePlan(partitions: child, stateEpoch: 1, added: child), of: "g") {
             _, answer in isCertain.withLock { $0 = answer }
         }
-        world.broker.transactionDriver.driveTransactions(now: now)
+        for _ in 0..<2 { world.broker.transactionDriver.driveTransactions(now: now) }
         withExtendedLifetime(starts) { #expect(isCertain.withLock { $0 } == false) }
     }
 }

@@ -10,6 +10,7 @@ import Testing
     @Test func `an assignment that a late request has undone is made again`() throws {
         let world = try LocalBroker_DirectoriesTests.World()
         let topic = try world.broker.create("t")
+        try world.broker.append(["a"], to: world.broker.replica("t"))
         world.tick(2)
         let core = world.broker.broker.core
         let actual = world.assigned("t")
