@@ -10,8 +10,7 @@ internal import Syscalls
 
 /// A client of one partition that keeps its one connection to the first leader, and writes the numbers from 0 on.
 ///
-/// It gives up at its first error, except that it repeats what a nudge may refuse. All of it runs in the world's one
-/// thread.
+/// It gives up at its first error. All of it runs in the world's one thread.
 final class DirectClient: @unchecked Sendable {
     enum Work: Equatable {
         case writes(acks: Int16, isIdempotent: Bool = false)
@@ -31,10 +30,7 @@ final class DirectClient: @unchecked Sendable {
     private let stage: ClusterStage
     private let connection: SimulatedConnection
     private var error: ErrorCode?
-    private var next: Int = 0
     private var inFlight: Int = 0
-    /// The number that was refused, until the replies behind it have come.
-    private var refused: Int?
     private var isStopping: Bool = false
 
     /// A batch is known by its timestamp, which is older than any clock's time, and too young to expire.
@@ -61,7 +57,7 @@ final class DirectClient: @unchecked Sendable {
     /// Why it has given up; nil if it has not.
     var failure: String? { error.map { "\($0)" } ?? (connection.isOpen ? nil : "disconnected") }
 
-    var isDone: Bool { failure != nil || inFlight == 0 && next == count }
+    var isDone: Bool { failure != nil || inFlight == 0 }
 
     /// Sends nothing new.
     func stop() { isStopping = true }
@@ -72,10 +68,9 @@ final class DirectClient: @unchecked Sendable {
     func proceed() {
         guard failure == nil, !isStopping || !isDone else { return }
         if case .writes(let acks, let isIdempotent) = work {
-            if inFlight < 5, refused == nil, !isStopping || next < count {
-                write(next, acks: acks, isIdempotent: isIdempotent)
-                next += 1
-                count = max(count, next)
+            if inFlight < 5, !isStopping {
+                count += 1
+                write(count - 1, acks: acks, isIdempotent: isIdempotent)
             }
         } else if inFlight == 0 {
             read()
@@ -119,25 +114,16 @@ final class DirectClient: @unchecked Sendable {
         connection.send(request, timeoutMs: 60_000, witness: witness) { [self] result in
             inFlight -= 1
             guard let response = try? result.get() else { return }
-            take(response, to: number, mayRepeat: isIdempotent)
+            take(response, to: number)
         }
     }
 
-    private func take(_ response: ProduceResponse, to number: Int, mayRepeat: Bool) {
+    private func take(_ response: ProduceResponse, to number: Int) {
         if response.nodeEndpoints.contains(where: { $0.port == 0 }) { nudgeCount += 1 }
         switch ProduceAnswer(response).error {
         case .none: acknowledged.append(number)
-        case .outOfOrderSequenceNumber where refused != nil,
-            .unknownProducerId where refused != nil:
-            break
-        case .notLeaderOrFollower where mayRepeat && nudgeCount < 10:
-            nudgeCount += 1
-            refused = refused ?? number
         case let other: error = error ?? other
         }
-        guard inFlight == 0, let first = refused else { return }
-        next = first
-        refused = nil
     }
 
     private func read() {
