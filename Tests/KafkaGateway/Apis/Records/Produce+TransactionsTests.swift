@@ -135,9 +135,18 @@ import Testing
         #expect(try world.describe("x").transactionState == "Ongoing")
     }
 
+    /// After that abort, the coordinator is ending an empty transaction, so it tells the next batch to come again.
+    private func withBusyCoordinator() throws -> (world: ApiWorld, producer: TestProducer) {
+        let (world, producer) = try afterAbort()
+        world.end()
+        #expect(try world.add([0], of: "t", to: producer) == [0])
+        #expect(try world.endTransaction(of: producer, commits: false, version: 4).errorCode == 0)
+        return (world, producer)
+    }
+
     /// librdkafka would take the success of the second batch for that of the first.
     @Test func `a batch that fits the log does not overtake one that is to be sent again`() throws {
-        let (world, producer) = try afterAbort()
+        let (world, producer) = try withBusyCoordinator()
         #expect(try world.write(["c", "d"], to: "t", by: producer, version: 11) == 19)
         world.end()
         #expect(try world.add([0], of: "t", to: producer) == [0])
@@ -158,7 +167,7 @@ import Testing
     }
 
     @Test func `a batch that had to come again does not delay the next transaction`() throws {
-        let (world, producer) = try afterAbort()
+        let (world, producer) = try withBusyCoordinator()
         #expect(try world.write(["c"], to: "t", by: producer, sequence: 2, version: 11) == 19)
         for sequence: Int32 in [2, 3] {
             world.end()
