@@ -67,7 +67,8 @@ final class BatchesAwaitingSchemas {
         let configuration = replica.configuration
         let check = BatchCheck(
             frame.extracting(range), for: topic,
-            named: context.image.mergedTable(of: topic.name) ?? topic.name,
+            of: context.image.mergedTable(of: topic.name).flatMap { context.image.topics[$0] }
+                ?? topic,
             configuration.validation, mergedInto: configuration.checkingTable(in: context.image),
             decodedBy: configuration.checkedRows(in: context.image),
             keyedBy: configuration.keyedTable(in: context.image),

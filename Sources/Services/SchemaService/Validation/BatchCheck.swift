@@ -20,6 +20,8 @@ package final class BatchCheck: Sendable {
 
     package let bytes: [UInt8]
     let topicID: Uuid
+    /// The id of the topic, or that of its table if it is the input of a merged one.
+    let tableID: Uuid
     let topicName: String
     /// The topic's definition, or that of its table if it is the input of a merged one.
     let definition: TopicDefinition
@@ -34,16 +36,18 @@ package final class BatchCheck: Sendable {
     /// The validator calls this at most once, on any thread.
     let done: @Sendable (Verdict) -> Void
 
-    /// Copies a batch for a topic whose subjects are named after `name`; its records may expand to `maxExpandedBytes` bytes.
+    /// Copies a batch for a topic whose subjects are named after `owner`; its records may expand to `maxExpandedBytes` bytes.
     package init(
-        _ batch: RawSpan, for topic: TopicImage, named name: String, _ validation: SchemaValidation,
+        _ batch: RawSpan, for topic: TopicImage, of owner: TopicImage,
+        _ validation: SchemaValidation,
         mergedInto table: TopicDefinition? = nil, decodedBy rows: LakeTableConfiguration? = nil,
         keyedBy keyedTable: TopicDefinition? = nil, maxExpandedBytes: Int,
         done: @escaping @Sendable (Verdict) -> Void
     ) {
         bytes = unsafe batch.withUnsafeBytes { unsafe Array($0) }
         topicID = topic.id
-        topicName = name
+        tableID = owner.id
+        topicName = owner.name
         definition = keyedTable ?? topic.definition
         self.validation = validation
         self.table = table

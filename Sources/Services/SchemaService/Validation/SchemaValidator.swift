@@ -125,10 +125,10 @@ package final class SchemaValidator: Sendable {
                 case .paused: add(attempt, atFront: true)
                 case .large: add(attempt)
                 case .keyForm(let form):
-                    withExtendedLifetime(broker) { store(form, of: check.topicID, for: attempt) }
+                    withExtendedLifetime(broker) { store(form, of: check.tableID, for: attempt) }
                 case .uncheckedKeys:
                     withExtendedLifetime(broker) {
-                        report(.uncheckedKeys, of: check.topicID, for: attempt) {
+                        report(.uncheckedKeys, of: check.tableID, for: attempt) {
                             [table = check.topicName, attempt] in
                             $0.overrides(of: .topic(table))[UncheckedKeys.name] == nil
                                 ? nil : attempt
