@@ -99,7 +99,9 @@ def test_an_answer_to_another_login_is_refused(site: Site, tab: Tab) -> None:
         tab.click(BUTTON)
         tab.page.wait_for_url(f"{site.issuer}/accounts/**")
         (asked,) = urllib.parse.parse_qs(urllib.parse.urlsplit(tab.page.url).query)["next"]
-        tab.page.goto(site.issuer + asked.replace(f"&{name}=", f"&{name}=x"))
+        # The value keeps its length, because the provider refuses a malformed challenge before the login.
+        before, marker, value = asked.partition(f"&{name}=")
+        tab.page.goto(site.issuer + before + marker + ("y" if value[0] == "x" else "x") + value[1:])
         identify(tab)
         tab.sees(reason)
         assert not tab.context.cookies(site.url)
