@@ -177,9 +177,9 @@ extension Replica {
 
 extension Replica.State {
     /// The loops with followers that wait for records; called after records were written.
-    mutating func takeFollowerWatchers() -> [LoopWatch] {
-        isShared ? followerWatches.take() : []
-    }
+    ///
+    /// A partition with one replica can have some too, because a new follower may get the image before its leader.
+    mutating func takeFollowerWatchers() -> [LoopWatch] { followerWatches.take() }
 
     fileprivate func accepts(_ request: ReadRequest, at offset: Offset) -> Bool {
         guard offset >= startOffset, offset <= endOffset else { return false }

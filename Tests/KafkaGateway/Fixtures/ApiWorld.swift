@@ -175,6 +175,12 @@ final class ApiWorld {
         context.wallTime = Timestamp(rawValue: context.wallTime.rawValue + milliseconds)
     }
 
+    /// Whether something that a request watches has moved since it was last asked, so that a real loop would ask it again.
+    func isWoken<Response>(_ held: Held<Response>) -> Bool {
+        readEvents()
+        return moves[held.toldMoves...].contains { held.waiting?.watched.contains($0) == true }
+    }
+
     /// Takes the images and moves that were posted to the loop.
     func readEvents() {
         for event in mailbox.drain() {

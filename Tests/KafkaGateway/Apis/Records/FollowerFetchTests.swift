@@ -19,7 +19,7 @@ import Testing
         let epoch: Int64
         var session: (id: Int32, epoch: Int32) = (0, 0)
 
-        init(partitions: Int = 1) throws {
+        init(partitions: Int = 1, replicas: [Int32] = [1, 2]) throws {
             api = try ApiWorld()
             let controller = api.broker.controller
             let endpoint = Endpoint(name: "PLAINTEXT", host: "b", port: 1, securityProtocol: 0)
@@ -29,7 +29,7 @@ import Testing
                     directories: []), now: api.context.wallTime
             ).value
             _ = try controller.unfence(2, epoch: epoch, now: api.context.wallTime)
-            let places = (0..<Int32(partitions)).map { (partition: $0, brokers: [Int32(1), 2]) }
+            let places = (0..<Int32(partitions)).map { (partition: $0, brokers: replicas) }
             let made = try controller.createTopics(
                 [NewTopic(name: "t", assignments: places)], now: api.context.wallTime)
             _ = try made.value[0].result.get()
@@ -83,6 +83,15 @@ import Testing
         world.api.context.now = world.api.context.now.advanced(byMilliseconds: 500)
         try world.api.proceed(next)
         #expect(world.told(next) == [[0, 1, 0]])
+    }
+
+    @Test func `records wake a new follower of which the leader's image does not know yet`() throws
+    {
+        let world = try World(replicas: [1])
+        let held = try world.fetch([0: 0])
+        #expect(!world.api.isWoken(held))
+        _ = try world.api.produce(world.api.batch(["a"]), to: "t", acks: 1)
+        #expect(world.api.isWoken(held))
     }
 
     @Test(arguments: [false, true])
