@@ -43,6 +43,7 @@ package final class MarkerWorld: SeededWorld {
             for _ in 0..<world.random.number(in: 1..<12) {
                 try world.pass(25)
                 try takeFromCoordinator(world.random.pick(clients.topics.partitions))
+                loseAnswersToBatches()
             }
             if hasFaults, world.random.happens(0.5) { world.causeFaults() }
             try world.continueTransactions()
@@ -69,6 +70,14 @@ package final class MarkerWorld: SeededWorld {
         }
         guard let clients = world.transactions else { throw Breach("RF1", "there are no clients") }
         return clients
+    }
+
+    /// Breaks connections on which a batch is unanswered, so that its producer may abort while the batch is stored.
+    private func loseAnswersToBatches() {
+        for producer in world.transactions?.producers ?? []
+        where producer.isProducing && world.random.happens(0.3) {
+            producer.disconnect()
+        }
     }
 
     /// Gives a partition other replicas or another order of them, and lets the first one lead.

@@ -48,6 +48,9 @@ final class SimulatedTransactor: @unchecked Sendable {
     /// What it waits for, if it does.
     var call: TransactionCall? { isDone ? nil : client.outstanding }
 
+    /// Whether it waits for the answer to a batch.
+    var isProducing: Bool { if case .produce = call?.request { true } else { false } }
+
     /// Begins no more transactions.
     func stop() { isStopping = true }
 
