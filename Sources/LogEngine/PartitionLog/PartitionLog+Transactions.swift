@@ -81,7 +81,9 @@ extension PartitionLog {
     private func checkFirstSequence(
         of header: RecordBatchHeader, isNewProtocol: Bool
     ) throws(ProducerStateError) {
-        guard producers.producers[header.producerID] == nil else { return }
+        guard producers.producers[header.producerID]?.mayLackBatches(before: header) != false else {
+            return
+        }
         let lowest = verifications.lowestSequence(
             of: header.producerID, epoch: header.producerEpoch)
         let expected = isNewProtocol ? 0 : lowest

@@ -17,6 +17,14 @@ package struct ProducerState: Equatable, Sendable {
         batches.last.map { Sequence.advance($0.lastSequence, by: 1) } ?? 0
     }
 
+    /// Whether a batch continues an epoch of which the log has seen only markers.
+    ///
+    /// The earlier batches may have been deleted before this replica began, so the producer counts as unknown.
+    func mayLackBatches(before header: RecordBatchHeader) -> Bool {
+        batches.count == 0 && transactionStart == nil && header.producerEpoch == epoch
+            && header.baseSequence != 0
+    }
+
     /// Whether one of the recent batches lies before the open transaction, or no transaction is open.
     var hasEndedBatch: Bool {
         batches.count > 0 && transactionStart.map { batches[0].firstOffset < $0 } != false

@@ -55,7 +55,7 @@ package struct ProducerStates: Equatable, Sendable {
         _ header: RecordBatchHeader, unknown: UnknownProducers = .admit
     ) throws(ProducerStateError) -> Admission {
         guard header.hasProducerID else { return .new }
-        guard let state = producers[header.producerID] else {
+        guard let state = producers[header.producerID], !state.mayLackBatches(before: header) else {
             guard unknown == .admit else { throw .unknownProducer(header.producerID) }
             return .new
         }

@@ -125,6 +125,20 @@ import Testing
         try test.write(8, sequence: 5, transaction: old)
     }
 
+    @Test func `A producer that is known only by a marker counts as unknown`() throws {
+        let test = try TestLog()
+        try test.end(7, commits: true)
+        let waiting = try Self.verify(test, 7, sequence: 5)
+        let producer = ProducerID(rawValue: 7)
+        #expect(throws: LogError.producer(.outOfOrderSequence(producer, expected: 5, found: 6))) {
+            try test.write(7, sequence: 6, transaction: waiting)
+        }
+        try test.write(7, sequence: 5, transaction: waiting)
+        #expect(throws: LogError.producer(.outOfOrderSequence(producer, expected: 6, found: 7))) {
+            try test.write(7, sequence: 7)
+        }
+    }
+
     @Test func `A late epoch is told before the coordinator is asked (I-6)`() throws {
         let test = try TestLog()
         try test.write(7, epoch: 3, sequence: 0)

@@ -52,7 +52,7 @@ extension ProducerStateError {
         case .outOfOrderSequence: .outOfOrderSequenceNumber
         // Upon this code every client sends the batch again, to the same broker.
         case .unknownProducer: .notEnoughReplicas
-        // Upon this code every client aborts the transaction, and takes a new epoch (KIP-360).
+        // The clients that reuse sequences abort upon this code, and take a new epoch (KIP-360).
         case .reusedSequence: .unknownProducerId
         case .staleEpoch: .invalidProducerEpoch
         case .staleCoordinator: .transactionCoordinatorFenced
