@@ -35,6 +35,8 @@ package final class DivergenceMonitor: Sendable {
     }
 
     private let state: Monitor<State> = Monitor(State())
+    /// The topics that are to be watched once their image is published.
+    private let announced: ImageNotes<Uuid> = ImageNotes()
     private let queue: WorkQueue
     private let workspace: KeyWorkspace
     private let log: Log
@@ -63,7 +65,7 @@ package final class DivergenceMonitor: Sendable {
         }
     }
 
-    func add(_ topic: Uuid) { update(topic) { _ in } }
+    func add(_ topic: Uuid, in image: MetadataImage) { announced.add(topic, in: image) }
 
     /// Takes the forms of keys that were read.
     package func take(_ notes: KeyStatistics, of topic: Uuid) {
@@ -156,21 +158,22 @@ package final class DivergenceMonitor: Sendable {
     /// A topic whose keys are in order is left alone until there is news of its keys, or a new image.
     func proceed(on broker: BrokerCore) {
         var alerts: [NodeAlert] = []
-        let imageEnd: Offset = broker.image.end
+        let image: MetadataImage = broker.image
+        for id in announced.keys(in: image) {
+            announced.remove(id, in: image)
+            update(id) { _ in }
+        }
         let (topics, due) = state.withLock { state -> ([Uuid: WatchedTopic], Set<Uuid>) in
-            if exchange(&state.imageEnd, with: imageEnd) != imageEnd {
+            if exchange(&state.imageEnd, with: image.end) != image.end {
                 state.due = Set(state.topics.keys)
             }
             return (state.topics, exchange(&state.due, with: []))
         }
         for id in due {
             guard let known = topics[id] else { continue }
+            // A reader may have added the topic from a newer image than `image`.
             guard let topic = broker.image.topics[id] else {
-                state.withLock { state in
-                    state.due.insert(id)
-                    state.topics[id]?.wasMissing = true
-                    if known.wasMissing { (state.topics[id], state.readers[id]) = (nil, nil) }
-                }
+                state.withLock { ($0.topics[id], $0.readers[id]) = (nil, nil) }
                 continue
             }
             let lacksForm: Bool =

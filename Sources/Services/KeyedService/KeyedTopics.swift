@@ -35,7 +35,9 @@ package final class KeyedTopics: Service {
         _ replica: Replica, _ partition: PartitionImage, _ configuration: TopicConfiguration,
         in image: MetadataImage
     ) {
-        if !configuration.definition.state.divergedKeys.isEmpty { watch.add(replica.topicID) }
+        if !configuration.definition.state.divergedKeys.isEmpty {
+            watch.add(replica.topicID, in: image)
+        }
         if configuration.definition.state.deletedRows?.pending != nil {
             replacements.add(replica.topicID, in: image)
         }
@@ -44,7 +46,7 @@ package final class KeyedTopics: Service {
         if configuration.isKeyed, let known = image.topics[topic],
             image.lacksHash(known) || image.lacksKeyForm(known)
         {
-            watch.add(replica.topicID)
+            watch.add(replica.topicID, in: image)
         }
         guard
             let warning = configuration.warning(

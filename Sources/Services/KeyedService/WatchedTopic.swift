@@ -22,8 +22,6 @@ struct WatchedTopic: Sendable {
     private var news: KeyForms = KeyForms()
     private var examined: KeyForms = KeyForms()
     var sampledAt: Instant?
-    /// Whether the topic was already missing from the metadata at the last check; replicas see a new image before the broker does.
-    var wasMissing: Bool = false
     private var partitionCount: Int = 0
     /// When the pause after the last key audit ends, and whether readers must wait for that too.
     private var pause: (end: Instant, holdsReaders: Bool)?
