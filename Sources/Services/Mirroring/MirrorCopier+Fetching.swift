@@ -134,7 +134,7 @@ extension MirrorCopier {
             }
             let size: Int = try describedSize(
                 of: fetched.frame.bytes.extracting(part.batches), endingBefore: part.end,
-                for: copy, origin.client)
+                for: copy, origin)
             guard size > 0 || part.batches.isEmpty else { return hold(part, of: copy, origin) }
             part.batches = part.batches.prefix(size)
             guard let spared = try passGaps(before: part, fetched.frame.bytes, of: copy, origin)

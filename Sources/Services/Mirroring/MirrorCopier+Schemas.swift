@@ -26,7 +26,7 @@ extension MirrorCopier {
     ///
     /// If the schemas are overdue, it reads the records, so that topics without schemas go on.
     func describedSize(
-        of batches: RawSpan, endingBefore end: Offset, for copy: Copy, _ client: KafkaClient
+        of batches: RawSpan, endingBefore end: Offset, for copy: Copy, _ origin: Origin
     ) throws(ClientError) -> Int {
         let name: PartitionName = copy.position.partition
         guard assignment.schemasEnd >= 0, name.topic != SchemasTopic.name, !batches.isEmpty,
@@ -34,7 +34,7 @@ extension MirrorCopier {
         else { return batches.byteCount }
         let now: Instant = broker.core.clock()
         if batches.size(before: wait.described) < batches.byteCount,
-            let needed = schemasEnd(client)
+            let needed = schemasEnd(origin)
         {
             wait.note(end, needs: needed, copied: Offset(rawValue: assignment.schemasEnd))
         }
@@ -55,9 +55,9 @@ extension MirrorCopier {
     }
 
     /// The end of the source's `_schemas` since the last response; nil if it is not known.
-    private func schemasEnd(_ client: KafkaClient) -> Offset? {
+    private func schemasEnd(_ origin: Origin) -> Offset? {
         if !schemas.isFresh {
-            schemas.end = try? askForSchemasEnd(client)
+            schemas.end = try? askForSchemasEnd(origin)
             schemas.isFresh = true
             if schemas.end == nil { schemas.place = nil }
         }
@@ -65,14 +65,16 @@ extension MirrorCopier {
     }
 
     /// Asks without retries, which would hold up the partitions that need no schemas.
-    private func askForSchemasEnd(_ client: KafkaClient) throws(ClientError) -> Offset? {
+    private func askForSchemasEnd(_ origin: Origin) throws(ClientError) -> Offset? {
+        let client: KafkaClient = origin.client
         if schemas.place == nil {
+            let isAbsent: Bool = try assignment.lacksSchemas { () throws(ClientError) in
+                try schemasCode(at: origin)
+            }
+            if isAbsent { return .zero }
             guard let topic = try client.metadata(of: [SchemasTopic.name]).topics.first else {
                 return nil
             }
-            // A topic that is hidden from the user is not copied either.
-            let absent: [ErrorCode] = [.unknownTopicOrPartition, .topicAuthorizationFailed]
-            if absent.contains(ErrorCode(rawValue: topic.errorCode)) { return .zero }
             schemas.place = topic.partitions.first { $0.partitionIndex == 0 && $0.leaderId >= 0 }
                 .map { ($0.leaderId, topic.topicId) }
         }
@@ -86,6 +88,17 @@ extension MirrorCopier {
         return part?.code == ErrorCode.none ? part?.end : nil
     }
 
+    /// What the broker that has sent the records says of `_schemas`.
+    ///
+    /// Another broker's metadata may be far older. This one knows at least all topics that are older than the records' own.
+    private func schemasCode(at origin: Origin) throws(ClientError) -> ErrorCode {
+        let request: MetadataRequest = .init(
+            topics: [.init(name: SchemasTopic.name)], allowAutoTopicCreation: false)
+        return try origin.client.using(.broker(origin.leader)) { broker throws(ClientError) in
+            ErrorCode(rawValue: try broker.ask(request).topics.first?.errorCode ?? 0)
+        }
+    }
+
     /// Whether its key or value begins as the id or GUID of a schema does, or a header has one.
     private static func mayNameSchema(_ record: borrowing Record) -> Bool {
         if let key = record.key, key.isFramed { return true }
@@ -95,6 +108,20 @@ extension MirrorCopier {
             if schemaHeaders.contains(header.name.array) { hasHeader = true }
         }
         return hasHeader
+    }
+}
+
+extension MirrorJob.Assignment {
+    /// Whether the source has no schemas to wait for; `answer` returns a broker's error code for `_schemas`.
+    ///
+    /// While the command lists that topic, no broker is asked, because one that lags would deny it.
+    func lacksSchemas(asking answer: () throws(ClientError) -> ErrorCode) throws(ClientError)
+        -> Bool
+    {
+        guard !topics.contains(where: { $0.name == SchemasTopic.name }) else { return false }
+        let code: ErrorCode = try answer()
+        // A topic that is hidden from the user is not copied either.
+        return code == .unknownTopicOrPartition || code == .topicAuthorizationFailed
     }
 }
 
