@@ -9,6 +9,9 @@ package import Syscalls
 package protocol CoordinatedPartition: AnyObject, Sendable {
     var replica: Replica { get }
 
+    /// The leader epoch in which this broker has taken the partition.
+    var epoch: LeaderEpoch { get }
+
     /// Serves at once where the log holds nothing.
     ///
     /// - Returns: false where there is something to load.
@@ -21,6 +24,13 @@ package protocol CoordinatedPartition: AnyObject, Sendable {
     func close()
 
     var isClosed: Bool { get }
+}
+
+extension CoordinatedPartition {
+    /// The goal of an answer that rests on the partition's records before `offset`.
+    package func goal(_ offset: Offset) -> CommitGoal {
+        CommitGoal(offset, in: replica, epoch: epoch)
+    }
 }
 
 /// The partitions of a coordinator's topic that this broker leads.

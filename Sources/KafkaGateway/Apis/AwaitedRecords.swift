@@ -1,3 +1,4 @@
+import ClusterCoordination
 import ClusterReplication
 import Configuration
 import KafkaMessages
@@ -7,17 +8,11 @@ import Syscalls
 /// A coordinator's response, delayed until the records on which it depends are committed.
 struct AwaitedRecords<Response: ResponseMessage>: Waiting {
     let deadline: Instant
-    private let goals: [Goal]
-    /// The sum of the replicas' leader epochs when the wait began; in a later epoch other records may
-    /// have the same offsets.
-    private let epochs: Int
+    private let goals: [CommitGoal]
     private let header: ReplyHeader
     private let response: Response
     /// The response if the records are not committed in time, or if a leader epoch has changed.
     private let late: Response
-
-    /// How far a coordinator's log must be committed.
-    typealias Goal = (replica: Replica, offset: Offset)
 
     var watched: [ObjectIdentifier] { goals.map { ObjectIdentifier($0.replica) } }
     var isAwaitedAtStop: Bool { true }
@@ -28,35 +23,30 @@ struct AwaitedRecords<Response: ResponseMessage>: Waiting {
     /// Answers at once where everything is committed, else waits for it, as long as
     /// `offsets.commit.timeout.ms` lets it.
     static func outcome(
-        _ response: Response, after goal: Offset, in replica: Replica, late: Response,
-        _ context: RequestContext
+        _ response: Response, after offset: Offset, in partition: some CoordinatedPartition,
+        late: Response, _ context: RequestContext
     ) -> Outcome {
-        outcome(response, after: [(replica, goal)], late: late, context)
+        outcome(response, after: [partition.goal(offset)], late: late, context)
     }
 
     /// As ``outcome(_:after:in:late:_:)``, for an answer out of several partitions.
     static func outcome(
-        _ response: Response, after goals: [Goal], late: Response, _ context: RequestContext
+        _ response: Response, after goals: [CommitGoal], late: Response, _ context: RequestContext
     ) -> Outcome {
         let timeout = context.loop.configuration.offsets.commitTimeoutMs
         var awaited = AwaitedRecords(
             deadline: context.loop.now.advanced(byMilliseconds: timeout), goals: goals,
-            epochs: epochs(of: goals),
             header: context.replyHeader, response: response, late: late)
         return awaited.finish(in: context.loop).map(Outcome.reply) ?? .wait(awaited)
     }
 
     mutating func finish(in loop: LoopContext) -> Reply? {
-        for (replica, offset) in goals {
-            guard !replica.watch(before: offset, tell: loop.mailbox) else {
+        for goal in goals {
+            guard !goal.replica.watch(before: goal.offset, tell: loop.mailbox) else {
                 return loop.isDue(deadline) ? header.reply(late) : nil
             }
-            guard replica.hasCommitted(offset) else { return header.reply(late) }
+            guard goal.isReached else { return header.reply(late) }
         }
-        return header.reply(Self.epochs(of: goals) == epochs ? response : late)
-    }
-
-    private static func epochs(of goals: [Goal]) -> Int {
-        goals.reduce(0) { $0 + Int($1.replica.leaderEpoch.rawValue) }
+        return header.reply(response)
     }
 }

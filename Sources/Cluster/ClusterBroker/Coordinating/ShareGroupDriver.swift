@@ -228,12 +228,6 @@ extension ShareStateAnswer {
     fileprivate var isFailure: Bool { code != .none && code != .fencedStateEpoch }
 }
 
-extension OffsetsPartition {
-    fileprivate func goal(_ offset: Offset) -> CommitGoal {
-        CommitGoal(offset, in: replica, epoch: epoch)
-    }
-}
-
 extension PartitionSet {
     /// The partitions as a group consumes them, in order.
     package func keys(of groupID: String) -> [SharePartitionKey] {

@@ -97,7 +97,7 @@ extension OffsetsPartition {
         }
         guard !replica.watch(before: filed.goal, tell: watch.mailbox) else { return .isFiled }
         abandon(ticket)
-        let isCommitted = replica.hasCommitted(filed.goal)
+        let isCommitted = replica.hasCommitted(filed.goal, inEpoch: epoch)
         return .answered(isCommitted ? read(filed.answer) : .failure(.notCoordinator))
     }
 

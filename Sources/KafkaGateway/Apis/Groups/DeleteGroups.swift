@@ -52,7 +52,7 @@ package enum DeleteGroups: Api {
 
     private static func delete(_ ids: [String], _ context: RequestContext) -> Outcome {
         var response = DeleteGroupsResponse()
-        var goals: [AwaitedRecords<DeleteGroupsResponse>.Goal] = []
+        var goals: [CommitGoal] = []
         response.results = ids.map { id in
             var row: DeleteGroupsResponse.Results = .init(groupId: id)
             do throws(GroupError) {
@@ -63,7 +63,7 @@ package enum DeleteGroups: Api {
                 context.broker.groupDriver.endDueSessions(
                     in: partition, now: context.loop.now, wallTime: context.loop.wallTime)
                 let goal = try partition.delete(id, wallTime: context.loop.wallTime).goal
-                goals.append((partition.replica, goal))
+                goals.append(partition.goal(goal))
             } catch {
                 row.errorCode = error.code.rawValue
             }

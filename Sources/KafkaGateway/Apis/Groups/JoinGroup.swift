@@ -29,7 +29,7 @@ package enum JoinGroup: Api {
             switch reply {
             case .now(let outcome):
                 return AwaitedRecords.outcome(
-                    response(outcome.value), after: outcome.goal, in: partition.replica,
+                    response(outcome.value), after: outcome.goal, in: partition,
                     late: refusal(.notAvailable, request.memberId, context.version), context)
             case .later(let ticket):
                 let header = context.replyHeader

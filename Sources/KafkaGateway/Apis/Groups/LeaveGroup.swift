@@ -25,7 +25,7 @@ package enum LeaveGroup: Api {
                 wallTime: context.loop.wallTime)
             return AwaitedRecords.outcome(
                 response(outcome.value, named, context.version), after: outcome.goal,
-                in: partition.replica,
+                in: partition,
                 late: refusal(.notAvailable), context)
         } catch {
             return .reply(context.reply(refusal(error)))

@@ -53,7 +53,7 @@ package enum OffsetCommit: Api {
             }
             return AwaitedRecords.outcome(
                 response(request, rows, outcome.value.map { $0?.code }, context),
-                after: outcome.goal, in: partition.replica,
+                after: outcome.goal, in: partition,
                 late: response(request, rows, rows.map { _ in .requestTimedOut }, context), context)
         } catch {
             let code = error == .recordsTooLarge ? .invalidCommitOffsetSize : error.code

@@ -53,7 +53,7 @@ package enum OffsetDelete: Api {
                 }
             }
             return AwaitedRecords.outcome(
-                response, after: outcome.goal, in: partition.replica, late: refusal(.notAvailable),
+                response, after: outcome.goal, in: partition, late: refusal(.notAvailable),
                 context)
         } catch {
             return .reply(context.reply(refusal(error)))

@@ -45,7 +45,7 @@ package enum OffsetFetch: Api {
     /// Answers from the groups that this broker coordinates.
     static func answerHere(_ request: OffsetFetchRequest, _ context: RequestContext) -> Outcome {
         let asked = groups(of: request, context)
-        var goals: [AwaitedRecords<OffsetFetchResponse>.Goal] = []
+        var goals: [CommitGoal] = []
         let told = asked.map { answer(to: $0, request.requireStable, &goals, context) }
         guard context.hasRoom(for: told.reduce(0) { $0 + $1.byteCount }, each: 2) else {
             return .close(.responseSize)
@@ -118,7 +118,7 @@ package enum OffsetFetch: Api {
     /// What a group has committed, and how far its log must be committed before that may be returned.
     private static func answer(
         to asked: Asked, _ requiresStable: Bool,
-        _ goals: inout [AwaitedRecords<OffsetFetchResponse>.Goal],
+        _ goals: inout [CommitGoal],
         _ context: RequestContext
     ) -> GroupResponse {
         var told: GroupResponse = .init(groupId: asked.groupId)
@@ -129,7 +129,7 @@ package enum OffsetFetch: Api {
                 by: asked.groupId, memberID: asked.memberId, memberEpoch: asked.memberEpoch,
                 requiresStable: requiresStable, of: wanted
             ) { context.broker.image.topics[$0]?.scaling }
-            goals.append((partition.replica, committed.goal))
+            goals.append(partition.goal(committed.goal))
             let found = committed.value.filter { counts($0.offset, for: $0.partition, context) }
             told.topics =
                 asked.topics.map { topics($0, found, context) } ?? topics(found, context)

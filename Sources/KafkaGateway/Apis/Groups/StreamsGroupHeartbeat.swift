@@ -46,7 +46,7 @@ package enum StreamsGroupHeartbeat: Api {
                 answer.explainMissingTopics(failure)
             }
             return AwaitedRecords.outcome(
-                answer.response, after: outcome.goal, in: partition.replica,
+                answer.response, after: outcome.goal, in: partition,
                 late: StreamsGroupHeartbeatResponse(GroupError.notAvailable.code), context)
         } catch {
             var response = StreamsGroupHeartbeatResponse(error.code)

@@ -167,7 +167,7 @@ extension TxnOffsetCommit {
                     now: loop.now, wallTime: loop.wallTime)
                 return AwaitedRecords.outcome(
                     response(outcome.value.map { $0?.code ?? .none }), after: outcome.goal,
-                    in: partition.replica,
+                    in: partition,
                     late: response(rows.map { _ in .coordinatorNotAvailable }), context)
             } catch {
                 guard error == .rescaled else { return .reply(reply(code(of: error))) }

@@ -37,7 +37,7 @@ package enum ShareGroupHeartbeat: Api {
                     plan, after: step.goal, of: id, in: partition)
             }
             return AwaitedRecords.outcome(
-                response(step.value.answer), after: step.goal, in: partition.replica,
+                response(step.value.answer), after: step.goal, in: partition,
                 late: ShareGroupHeartbeatResponse(.coordinatorNotAvailable), context)
         } catch {
             return refusal(error.code, message(error, request, context), context)

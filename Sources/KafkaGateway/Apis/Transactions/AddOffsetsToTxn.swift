@@ -31,7 +31,7 @@ package enum AddOffsetsToTxn: Api {
                 by: producer, clientVersion: 0,
                 now: context.loop.now, wallTime: context.loop.wallTime)
             return AwaitedRecords.outcome(
-                answer(.none), after: added.goal, in: transactions.replica,
+                answer(.none), after: added.goal, in: transactions,
                 late: answer(.coordinatorNotAvailable), context)
         } catch {
             return .reply(context.reply(answer(error.code(knowsFencing: context.version >= 2))))

@@ -1,6 +1,5 @@
 import ClusterCoordination
 import ClusterMetadata
-import ClusterReplication
 import ClusterTransactions
 import Configuration
 package import KafkaMessages
@@ -105,7 +104,7 @@ extension Additions {
     /// Adds the partitions, or asks about them.
     ///
     /// - Returns: what must be committed before that is told; nil where nothing came of it.
-    mutating func attempt(in context: RequestContext) -> (replica: Replica, offset: Offset)? {
+    mutating func attempt(in context: RequestContext) -> CommitGoal? {
         guard !refuseUnknown(context.image) else { return nil }
         do throws(TransactionError) {
             let transactions = try context.transactions(of: transactionalID)
@@ -117,11 +116,11 @@ extension Additions {
                         context.image.topics[$0]?.scaling?.attempt?.phase ?? .copying != .copying
                     }, now: context.loop.now,
                     wallTime: context.loop.wallTime)
-                return (transactions.replica, added.goal)
+                return transactions.goal(added.goal)
             }
             let verified = try transactions.verify(partitions, of: transactionalID, by: producer)
             take(verified.value, knowsAborting: context.version >= 5)
-            return (transactions.replica, verified.goal)
+            return transactions.goal(verified.goal)
         } catch {
             fail(error.code(knowsFencing: context.version >= 2))
             return nil

@@ -34,7 +34,7 @@ package enum EndTxn: Api {
             let response: EndTxnResponse = .init(
                 producerId: ended.value.id.rawValue, producerEpoch: ended.value.epoch.rawValue)
             return AwaitedRecords.outcome(
-                response, after: ended.goal, in: transactions.replica,
+                response, after: ended.goal, in: transactions,
                 late: refused(.coordinatorNotAvailable), context)
         } catch {
             if error == .prepared {

@@ -51,7 +51,7 @@ package enum InitProducerId: Api {
                     ? nil : ProducerIdentity(request.producerId, request.producerEpoch),
                 nextProducerID: context.nextProducerID, now: context.loop.wallTime)
             return AwaitedRecords.outcome(
-                answer(begun.value), after: begun.goal, in: transactions.replica,
+                answer(begun.value), after: begun.goal, in: transactions,
                 late: refused(.coordinatorNotAvailable), context)
         } catch {
             if error == .prepared { context.warnOfRefusedAbort(of: id, by: request.producerId) }

@@ -27,7 +27,7 @@ enum PrepareTxn: Api {
             let prepared = try transactions.prepare(
                 request.transactionalId, of: producer, now: context.loop.wallTime)
             return AwaitedRecords.outcome(
-                PrepareTxnResponse(), after: prepared.goal, in: transactions.replica,
+                PrepareTxnResponse(), after: prepared.goal, in: transactions,
                 late: PrepareTxnResponse(.coordinatorNotAvailable), context)
         } catch {
             return .reply(context.reply(PrepareTxnResponse(error.code(knowsFencing: true))))

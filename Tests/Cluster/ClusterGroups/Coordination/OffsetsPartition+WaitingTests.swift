@@ -1,4 +1,6 @@
 import EventLoop
+import KafkaProtocol
+import LogEngine
 import Syscalls
 import Testing
 
@@ -6,6 +8,7 @@ import Testing
 @testable import ClusterGroups
 @testable import ClusterMetadata
 @testable import ClusterFixtures
+@testable import ClusterReplication
 
 @Suite struct OffsetsPartitionWaitingTests {
     private final class Request {}
@@ -54,6 +57,20 @@ import Testing
             #expect(answer.generation == 1)
         }
         #expect(try world.partition.waitingCount == 0)
+    }
+
+    @Test func `an answer of an earlier leader epoch is not given`() throws {
+        let world = try CoordinatedWorld(initialDelayMs: 1000)
+        let ticket = try world.wait("a")
+        world.pass(milliseconds: 1000)
+        let replica = try world.partition.replica
+        let topic = try #require(world.broker.broker.image.topics[replica.topicID])
+        var later = try #require(topic.partition(replica.partition.partition.rawValue))
+        later.leaderEpoch = LeaderEpoch(rawValue: later.leaderEpoch.rawValue + 2)
+        replica.applyPartitionChange(later, on: later.leader, replica.configuration)
+        guard case .failure(.notCoordinator)? = try world.joined(ticket) else {
+            throw CancellationError()
+        }
     }
 
     @Test func `whoever waits is told when the partition is closed`() throws {
