@@ -186,11 +186,13 @@ extension RaftQuorum: ReplicaObserver {
     func noteSync() {
         guard log.failure == nil else { return step(.logFailed, mayWait: true) }
         uploader?.proceed()
-        let synced = LogOffset(min(log.syncedEnd, uploader?.storedEnd ?? Offset(rawValue: .max)))
         if let election = state.withLock({ $0.takeFirstSaved() }) {
             step(.saved(election), mayWait: true)
         }
         step(mayWait: true) { state in
+            // An end that was read before the lock could be of records that a truncation has replaced since.
+            let stored: Offset = uploader?.storedEnd ?? Offset(rawValue: .max)
+            let synced: LogOffset = LogOffset(min(log.syncedEnd, stored))
             guard let last = state.unsynced.last, last.end <= synced else { return .synced(synced) }
             defer { state.unsynced = [] }
             return .finished(.appended(state.unsynced))
