@@ -23,9 +23,14 @@ extension Replica {
 
 extension Replica.State {
     /// Answers an append to a closed log, or returns nil for a marker that an open transaction may need.
-    func leadClosed(_ header: RecordBatchHeader) throws(ReplicaError) -> AppendedBatch? {
+    func leadClosed(
+        _ batch: RawSpan, _ header: RecordBatchHeader, _ fence: MarkerFence?, now: Timestamp
+    ) throws(ReplicaError) -> AppendedBatch? {
         if !header.isControl { try checkUnclosed() }
         guard let log, log.producers.open.isEmpty else { return nil }
+        if let marker = TransactionMarker(of: batch) {
+            log.skip(marker, of: header.producerID, fence, now: now)
+        }
         // The marker may repeat one that is not committed yet, so its answer waits for the log's end.
         return AppendedBatch(
             baseOffset: log.endOffset, end: log.endOffset, leaderEpoch: leaderEpoch,

@@ -128,7 +128,12 @@ extension Replica.State {
         if let fence = transaction?.fence { try check(fence.leaderEpoch) }
         try checkWritable(by: origin)
         if configuration.definition.isMirror { return try leadMirror(origin) }
-        if case .closed = writeAdmission, let answer = try leadClosed(header) { return answer }
+        if case .closed = writeAdmission,
+            let answer = try leadClosed(
+                frame.bytes.extracting(range), header, transaction?.fence, now: now)
+        {
+            return answer
+        }
         if origin == .client {
             try checkOpen(isTransactional: header.isTransactional)
             try checkWriteAdmission(knownPartitionCount: knownPartitionCount, now: now)

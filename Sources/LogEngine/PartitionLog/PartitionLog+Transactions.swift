@@ -40,6 +40,14 @@ extension PartitionLog {
         producers.forgetIdle()
     }
 
+    /// Notes a marker that is answered but not written, so that no late copy of it ends the producer's next transaction.
+    package func skip(
+        _ marker: TransactionMarker, of producer: ProducerID, _ fence: MarkerFence?, now: Timestamp
+    ) {
+        verifications.end(producer)
+        writtenMarkers.note(marker, of: producer, fence, now: now)
+    }
+
     /// Voids all guards, and forgets the markers that were written: another leader may have changed the log.
     package func forgetLeaderState() {
         verifications.removeAll()

@@ -21,21 +21,22 @@ package struct MarkerFence: Equatable, Sendable {
     }
 }
 
-/// The last marker of each producer that a log has written for another broker, in the present leader epoch.
+/// The last marker of each producer that a log has written for another broker, or has skipped, in the present leader epoch.
 struct WrittenMarkers: Sendable {
     private var last: RecentProducers<(coordinatorEpoch: Int32, decidedAt: Offset)> = .init()
 
-    /// Whether the log has this marker, or one of a later transaction.
+    /// Whether the log has taken this marker, or one of a later transaction or coordinator.
     func has(_ marker: TransactionMarker, of producer: ProducerID, _ fence: MarkerFence?) -> Bool {
         guard let fence, let written = last[producer] else { return false }
-        return written.coordinatorEpoch == marker.coordinatorEpoch
-            && written.decidedAt >= fence.decidedAt
+        return written >= (marker.coordinatorEpoch, fence.decidedAt)
     }
 
     mutating func note(
-        _ marker: TransactionMarker, of producer: ProducerID, _ fence: MarkerFence, now: Timestamp
+        _ marker: TransactionMarker, of producer: ProducerID, _ fence: MarkerFence?, now: Timestamp
     ) {
-        last.remember((marker.coordinatorEpoch, fence.decidedAt), of: producer, now: now)
+        let decision: (Int32, Offset) = (marker.coordinatorEpoch, fence?.decidedAt ?? .none)
+        if let written = last[producer], written > decision { return }
+        last.remember(decision, of: producer, now: now)
     }
 
     mutating func expire(after milliseconds: Int64, now: Timestamp) {
