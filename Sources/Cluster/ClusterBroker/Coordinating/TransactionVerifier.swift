@@ -1,3 +1,4 @@
+import Bytes
 package import ClusterCoordination
 import ClusterMetadata
 import ClusterPeers
@@ -9,6 +10,9 @@ package import LogEngine
 /// Checks with a coordinator on another broker that a partition is part of a producer's transaction (KIP-890).
 ///
 /// Without the check, a late write could open a transaction in the log that no coordinator would ever end.
+///
+/// A transaction knows its topics only by name, so the request names their ids too. A coordinator that still sees an earlier
+/// topic of that name refuses, because it would send the marker there, or send none after it has seen the deletion.
 package final class TransactionVerifier: Sendable {
     private let core: BrokerCore
 
@@ -37,7 +41,7 @@ package final class TransactionVerifier: Sendable {
         _ done: @escaping @Sendable ([TransactionError?]) -> Void
     ) {
         let request = AddPartitionsToTxnRequest(
-            partitions, to: transactionalID, by: producer, verifyOnly: verifyOnly)
+            partitions, in: core.image, to: transactionalID, by: producer, verifyOnly: verifyOnly)
         core.askBroker(coordinator, request, over: .verification, minimumVersion: 4) { response in
             let codes = response?.codes ?? [:]
             done(partitions.map { codes[$0].map(TransactionError.init(answered:)) ?? .loading })
@@ -68,8 +72,8 @@ extension TransactionError {
 
 extension AddPartitionsToTxnRequest {
     fileprivate init(
-        _ partitions: [TopicPartition], to transactionalID: String, by producer: ProducerIdentity,
-        verifyOnly: Bool
+        _ partitions: [TopicPartition], in image: MetadataImage, to transactionalID: String,
+        by producer: ProducerIdentity, verifyOnly: Bool
     ) {
         self.init()
         var transaction: Transactions = .init(
@@ -77,7 +81,9 @@ extension AddPartitionsToTxnRequest {
             producerEpoch: producer.epoch.rawValue, verifyOnly: verifyOnly)
         let topics = Dictionary(grouping: partitions, by: \.topic)
         transaction.topics = topics.map { name, partitions in
-            Transactions.Topics(name: name, partitions: partitions.map(\.partition.rawValue))
+            Transactions.Topics(
+                name: name, partitions: partitions.map(\.partition.rawValue),
+                topicId: image.topics[name]?.id ?? .zero)
         }
         transactions = [transaction]
     }

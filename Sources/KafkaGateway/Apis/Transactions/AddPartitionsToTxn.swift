@@ -1,3 +1,4 @@
+import Bytes
 import ClusterCoordination
 import ClusterMetadata
 import ClusterTransactions
@@ -13,6 +14,7 @@ import LogEngine
 /// - v2: PRODUCER_FENCED (KIP-588)
 /// - v4: from broker to broker: many transactions, which may only be asked about (KIP-890)
 /// - v5: TRANSACTION_ABORTABLE (KIP-890)
+/// - tagged: Strom's brokers add the topic's id
 package enum AddPartitionsToTxn: Api {
     package static let key = ApiKey.addPartitionsToTxn
     package static let versions: ClosedRange<Int16> = 0...5
@@ -66,6 +68,8 @@ private struct Additions {
 
     struct Topic {
         let name: String
+        /// It is zero if the request has none.
+        var id: Uuid = .zero
         var partitions: [(index: Int32, code: ErrorCode)]
     }
 
@@ -74,7 +78,9 @@ private struct Additions {
         producer = ProducerIdentity(asked.producerId, asked.producerEpoch)
         isVerifyOnly = asked.verifyOnly
         topics = asked.topics.map { topic in
-            Topic(name: topic.name, partitions: topic.partitions.map { ($0, .none) })
+            Topic(
+                name: topic.name, id: topic.topicId,
+                partitions: topic.partitions.map { ($0, .none) })
         }
     }
 
@@ -130,7 +136,9 @@ extension Additions {
     /// Where a partition does not exist, nothing is attempted.
     private mutating func refuseUnknown(_ image: MetadataImage) -> Bool {
         func isKnown(_ topic: Topic, _ index: Int32) -> Bool {
-            0..<(image.topics[topic.name]?.partitions.count ?? 0) ~= Int(index)
+            guard let known = image.topics[topic.name], topic.id.isZero || topic.id == known.id
+            else { return false }
+            return 0..<known.partitions.count ~= Int(index)
         }
         let isComplete = topics.allSatisfy { topic in
             topic.partitions.allSatisfy { isKnown(topic, $0.index) }

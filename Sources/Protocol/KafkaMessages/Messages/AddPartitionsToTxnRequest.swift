@@ -98,24 +98,37 @@ package struct AddPartitionsToTxnRequest: RequestMessage {
         package struct Topics: Fields {
             package var name: String = ""
             package var partitions: [Int32] = []
+            package var topicId: Uuid = .zero
 
             package init() {}
 
-            package init(name: String = "", partitions: [Int32] = []) {
+            package init(name: String = "", partitions: [Int32] = [], topicId: Uuid = .zero) {
                 self.name = name
                 self.partitions = partitions
+                self.topicId = topicId
             }
 
             @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
                 name = reader.string(true)
                 partitions = reader.int32s(true)
-                reader.skipTags(true)
+                var tags = reader.tags()
+                while let tag = reader.next(&tags) {
+                    switch tag {
+                    case 10000: topicId = reader.uuid()
+                    default: break
+                    }
+                }
             }
 
             @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
                 writer.string(name, true)
                 writer.int32s(partitions, true)
-                writer.noTags(true)
+                var tags = writer.tags()
+                if !topicId.isZero {
+                    writer.begin(10000, &tags)
+                    writer.uuid(topicId)
+                    writer.end(&tags)
+                }
             }
         }
     }

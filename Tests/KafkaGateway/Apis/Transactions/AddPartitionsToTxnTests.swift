@@ -1,3 +1,6 @@
+import Bytes
+import ClusterBroker
+import ClusterMetadata
 import KafkaMessages
 import KafkaProtocol
 import Testing
@@ -26,6 +29,31 @@ import Testing
         #expect(try world.add([0, 9], of: "t", to: producer) == [55, 3])
         #expect(try world.add([0], of: "nowhere", to: producer) == [3])
         #expect(try world.describe("x").transactionState == "Empty")
+    }
+
+    @Test(arguments: [false, true])
+    func `a broker is refused if the coordinator knows another topic of that name`(
+        verifyOnly: Bool
+    ) throws {
+        let world = try ApiWorld()
+        try world.create("t")
+        let producer = try world.producer("x")
+        #expect(try world.add([0], of: "t", to: producer) == [0])
+        func code(naming id: Uuid) throws -> Int16 {
+            let response = try world.ask(AddPartitionsToTxn.self) { request in
+                request.transactions = [
+                    .init(
+                        transactionalId: "x", producerId: producer.id,
+                        producerEpoch: producer.epoch, verifyOnly: verifyOnly,
+                        topics: [.init(name: "t", partitions: [0], topicId: id)])
+                ]
+            }
+            let topic = response.resultsByTransaction[0].topicResults[0]
+            return topic.resultsByPartition[0].partitionErrorCode
+        }
+        let known = try #require(world.broker.image.topics["t"]).id
+        #expect(try code(naming: Uuid(high: 9, low: 9)) == 3)
+        #expect(try code(naming: known) == 0)
     }
 
     @Test func `whoever is not the id's producer is refused in the words of its version`() throws {
