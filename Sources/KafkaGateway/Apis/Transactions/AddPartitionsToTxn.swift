@@ -1,6 +1,6 @@
+import Bytes
 import ClusterCoordination
 import ClusterMetadata
-import ClusterReplication
 import ClusterTransactions
 import Configuration
 package import KafkaMessages
@@ -14,6 +14,7 @@ import LogEngine
 /// - v2: PRODUCER_FENCED (KIP-588)
 /// - v4: from broker to broker: many transactions, which may only be asked about (KIP-890)
 /// - v5: TRANSACTION_ABORTABLE (KIP-890)
+/// - tagged: Strom's brokers add the topic's id
 package enum AddPartitionsToTxn: Api {
     package static let key = ApiKey.addPartitionsToTxn
     package static let versions: ClosedRange<Int16> = 0...5
@@ -67,6 +68,8 @@ private struct Additions {
 
     struct Topic {
         let name: String
+        /// It is zero if the request has none.
+        var id: Uuid = .zero
         var partitions: [(index: Int32, code: ErrorCode)]
     }
 
@@ -75,7 +78,9 @@ private struct Additions {
         producer = ProducerIdentity(asked.producerId, asked.producerEpoch)
         isVerifyOnly = asked.verifyOnly
         topics = asked.topics.map { topic in
-            Topic(name: topic.name, partitions: topic.partitions.map { ($0, .none) })
+            Topic(
+                name: topic.name, id: topic.topicId,
+                partitions: topic.partitions.map { ($0, .none) })
         }
     }
 
@@ -105,7 +110,7 @@ extension Additions {
     /// Adds the partitions, or asks about them.
     ///
     /// - Returns: what must be committed before that is told; nil where nothing came of it.
-    mutating func attempt(in context: RequestContext) -> (replica: Replica, offset: Offset)? {
+    mutating func attempt(in context: RequestContext) -> CommitGoal? {
         guard !refuseUnknown(context.image) else { return nil }
         do throws(TransactionError) {
             let transactions = try context.transactions(of: transactionalID)
@@ -117,11 +122,11 @@ extension Additions {
                         context.image.topics[$0]?.scaling?.attempt?.phase ?? .copying != .copying
                     }, now: context.loop.now,
                     wallTime: context.loop.wallTime)
-                return (transactions.replica, added.goal)
+                return transactions.goal(added.goal)
             }
             let verified = try transactions.verify(partitions, of: transactionalID, by: producer)
             take(verified.value, knowsAborting: context.version >= 5)
-            return (transactions.replica, verified.goal)
+            return transactions.goal(verified.goal)
         } catch {
             fail(error.code(knowsFencing: context.version >= 2))
             return nil
@@ -131,7 +136,9 @@ extension Additions {
     /// Where a partition does not exist, nothing is attempted.
     private mutating func refuseUnknown(_ image: MetadataImage) -> Bool {
         func isKnown(_ topic: Topic, _ index: Int32) -> Bool {
-            0..<(image.topics[topic.name]?.partitions.count ?? 0) ~= Int(index)
+            guard let known = image.topics[topic.name], topic.id.isZero || topic.id == known.id
+            else { return false }
+            return 0..<known.partitions.count ~= Int(index)
         }
         let isComplete = topics.allSatisfy { topic in
             topic.partitions.allSatisfy { isKnown(topic, $0.index) }
