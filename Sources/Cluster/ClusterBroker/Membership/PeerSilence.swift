@@ -82,12 +82,18 @@ struct PeerSilence: Sendable {
             isProbed: peers[id]?.isProbed ?? false)
     }
 
-    /// Notes that a node has sent a fetch.
+    /// Notes that a node has sent a fetch; it stores a copy of the entry, because a change in place would allocate.
     mutating func note(fetchBy id: Int32, at now: Instant) {
-        let owingSince: Instant? = peers[id]?.owingSince
-        if now.milliseconds(since: owingSince ?? now) < excuseMs { note(answerOf: id, at: now) }
-        peers[id]?.fetchedAt = now
-        peers[id]?.owingSince = owingSince
+        guard var peer = peers[id], let owingSince = peer.owingSince else {
+            return note(answerOf: id, at: now)
+        }
+        peer.fetchedAt = now
+        if now.milliseconds(since: owingSince) < excuseMs {
+            peer.epoch = nil
+            peer.rounds = 0
+            peer.due = now.advanced(byMilliseconds: Self.overdueMs)
+        }
+        peers[id] = peer
     }
 
     /// Begins the rounds that are due.
