@@ -16,6 +16,7 @@ ELSEWHERE = {
     "test_applications.py runs the whole page": "applications consumers transactions queues schemas",
     "test_running.py runs the whole page": "tls security operations opentelemetry",
     "test_ten_tests.py runs the whole page": "ten-tests",
+    "test_lake_pages.py runs the whole page": "lake",
     "needs a package, a container engine or Kubernetes": "installation containers helm",
     "needs another server, or a JVM": "flink spark junit lake-catalog",
 }
