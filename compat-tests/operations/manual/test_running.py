@@ -1,4 +1,4 @@
-"""Types all examples of the pages on securing and monitoring a broker, and compares the output."""
+"""Types all examples of the pages on securing and monitoring a broker and on its HTTP API, and compares the output."""
 
 from pathlib import Path
 
@@ -8,9 +8,16 @@ from lib.reader import readers_shell
 from lib.strom import ROOT
 
 pytestmark = pytest.mark.smoke
-PAGES = ["how-to/tls", "how-to/security", "how-to/operations", "how-to/opentelemetry", "reference/http"]
-# The cluster's id differs from run to run.
-VARYING = [(r"cluster=[\w-]{22}", "cluster=ID")]
+PAGES = [
+    "how-to/tls", "how-to/security", "how-to/operations", "how-to/opentelemetry",
+    "reference/http", "reference/api-rows", "reference/filters",
+]
+# Ids, cursors and times differ from run to run.
+VARYING = [
+    (r"cluster=[\w-]{22}", "cluster=ID"),
+    (r'"(id|topicId|cursor|start)":"[\w-]+"', r'"\1":"ID"'),
+    (r'"(timestamp|elapsedMs)":\d+', r'"\1":TIME'),
+]
 
 
 @pytest.mark.parametrize("name", PAGES)
