@@ -1,4 +1,5 @@
 import ClusterGroups
+import Configuration
 import Syscalls
 
 /// A JoinGroup that waits for the rebalance to end, or a SyncGroup that waits for the leader's assignment.
@@ -17,7 +18,7 @@ struct DelayedJoin<Answer: Sendable>: Waiting {
     let reply: (Result<Answer, GroupError>) -> Reply
     private let filing = Filing()
     private var isFiled = false
-    /// When the first rebalance of the group ends, if it waits for that.
+    /// When the first rebalance of the group ends, or when the time for the commit of its answer is up.
     private(set) var deadline = Instant.distantFuture
 
     init(
@@ -51,8 +52,8 @@ struct DelayedJoin<Answer: Sendable>: Waiting {
 
     mutating func finish(in loop: LoopContext) -> Reply? {
         if let answer = takeAnswer(in: loop) { return reply(answer) }
-        guard !loop.endsWaits else {
-            // The broker is stopping or the client has gone. A live member looks up its coordinator again.
+        guard !loop.endsWaits, !isFiled || loop.now < deadline else {
+            // The broker is stopping or cannot commit, or the client has gone. A live member looks up its coordinator again.
             abandon()
             return reply(.failure(.notAvailable))
         }
@@ -71,8 +72,10 @@ struct DelayedJoin<Answer: Sendable>: Waiting {
         switch take(partition, ticket, GroupRequestWatch(loop.mailbox, for: filing)) {
         case .waits: return nil
         case .isFiled:
-            isFiled = true
-            deadline = .distantFuture
+            if !exchange(&isFiled, with: true) {
+                deadline = loop.now.advanced(
+                    byMilliseconds: loop.configuration.offsets.commitTimeoutMs)
+            }
             return nil
         case .answered(let answer): return answer
         }

@@ -26,6 +26,18 @@ import Testing
         #expect(try world.answer(to: waiting).assignment == [2])
     }
 
+    @Test func `an assignment that is not committed in time sends the member away`() throws {
+        let (world, leader, follower) = try joined()
+        let led = try world.beginSync(
+            leader, generation: 2, shares: [1, 2], of: [leader, follower])
+        world.pass(milliseconds: 4999)
+        try world.proceed(led)
+        #expect(led.answer == nil)
+        world.pass(milliseconds: 1)
+        try world.proceed(led)
+        #expect(led.answer?.errorCode == ErrorCode.coordinatorNotAvailable.rawValue)
+    }
+
     @Test func `who asks again in a settled group is told again`() throws {
         let (world, member) = try ApiWorld.withClassicGroup()
         for version in SyncGroup.versions {
