@@ -87,7 +87,7 @@ package final class BrokerCore: Sendable {
     package var syncs: SyncQueue { storage.syncs }
     package var alerts: NodeAlerts { brokerLog.alerts }
     var faults: ReplicaFaultLog { fetchers.context.faults }
-    var pauseDetector: PauseDetector { member.pauseDetector }
+    var doubt: LeadershipDoubt { member.doubt }
     var silence: SilenceDetector { member.silence }
 
     /// What the wall clock said in the last round of periodic tasks.
@@ -123,7 +123,7 @@ package final class BrokerCore: Sendable {
     }
 
     /// Whether clients can use the broker.
-    package var isServing: Bool { hasJoined && !pauseDetector.isWithdrawn }
+    package var isServing: Bool { hasJoined && !doubt.isWithdrawn }
 
     /// Whether the cluster has let this node go, with the data directories that it has.
     package var isDecommissioned: Bool {

@@ -155,7 +155,7 @@ package final class LocalBroker: Sendable {
             FullFollowers(core, retention: retention).tasks, AbandonedHistory.tasks(of: core),
         ]
         let coordination: [[PeriodicTask]] = [
-            disks.tasks, groupDriver.tasks, transactionDriver.tasks, PauseDetector.tasks(of: core),
+            disks.tasks, groupDriver.tasks, transactionDriver.tasks, core.doubtTasks,
             admission.tasks, fencing.tasks, SilenceDetector.tasks(of: core),
             ControllerTasks.forTokens(core),
             ControllerTasks.forArchive(core), growth.tasks,
@@ -198,8 +198,8 @@ package final class LocalBroker: Sendable {
     /// The id that distinguishes this process from other runs of the same node.
     package var incarnation: Uuid { core.incarnation }
 
-    /// Whether the process stood still, so that others may lead its partitions.
-    package var pauseDetector: PauseDetector { core.pauseDetector }
+    /// Whether others may lead this broker's partitions.
+    package var doubt: LeadershipDoubt { core.doubt }
 
     /// Which other brokers do not answer this one.
     package var silence: SilenceDetector { core.silence }

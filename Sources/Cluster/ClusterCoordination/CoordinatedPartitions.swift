@@ -123,6 +123,15 @@ extension CoordinatedPartitions where Partition: CoordinatedPartition {
         }
     }
 
+    /// Closes the partition of a replica, if it was taken in that epoch; the image with the next epoch drops it.
+    package func close(partitionOf replica: Replica, in epoch: LeaderEpoch) {
+        let index: Int32 = replica.partition.partition.rawValue
+        guard let taken = state.withLock({ $0.taken[index] }), taken.epoch == epoch,
+            taken.partition.replica === replica
+        else { return }
+        taken.partition.close()
+    }
+
     private static func led(
         in topic: TopicImage, by node: Int32, _ replicas: Replicas
     ) -> [Int32: (replica: Replica, epoch: LeaderEpoch)] {

@@ -1,5 +1,6 @@
 package import ClusterMetadata
 package import ClusterReplication
+package import KafkaProtocol
 package import Syscalls
 
 /// Keeps state, such as groups or transactions, in the partitions of an internal topic that this broker leads.
@@ -15,6 +16,9 @@ package protocol Coordinator: AnyObject, Sendable {
     ///
     /// The thread that publishes images calls it, so it must not wait.
     func follow(_ image: MetadataImage, on node: Int32, _ replicas: Replicas)
+
+    /// Serves a partition no more, if the replica is one of its own: the epoch is over, although no image has said so.
+    func close(partitionOf replica: Replica, in epoch: LeaderEpoch)
 
     /// Forgets what it keeps about topics that were deleted; by default nothing.
     ///

@@ -61,6 +61,8 @@ package struct ConnectionKey: Hashable, Sendable {
         case brokerProbe(usesTLS: Bool)
         /// Asks whether a broker runs while clients wait for the answer; the connection stays open.
         case liveness
+        /// Asks who leads this broker's partitions, while no controller tells it.
+        case leaders
         /// Asks for the offsets of groups that the node coordinates.
         case groupOffsets
         /// Copies of damaged batches, and rare questions about what a replica may delete.
@@ -91,7 +93,8 @@ package struct ConnectionKey: Hashable, Sendable {
                 .shareState,
                 .shareLag,
                 .deadLetters, .heartbeats, .incarnation, .groupOffsets,
-                .brokerProbe, .liveness, .copies, .schemaChanges, .schemaQuestions, .lake, .relay:
+                .brokerProbe, .liveness, .leaders, .copies, .schemaChanges, .schemaQuestions, .lake,
+                .relay:
                 false
             }
         }

@@ -31,7 +31,7 @@ package struct PeerCredentials: Sendable {
             withToken(changed.controllers ?? controllers, controllerToken)
         case .markers, .verification, .decisions, .writtenEnds, .shareState, .shareLag,
             .deadLetters,
-            .replication, .liveness,
+            .replication, .liveness, .leaders,
             .groupOffsets, .copies, .schemaChanges,
             .schemaQuestions, .lake, .relay, .derivation:
             withToken(changed.brokers ?? brokers, brokerToken)

@@ -38,7 +38,7 @@ struct ConnectionSecurity {
             case .markers, .verification, .decisions, .writtenEnds, .shareState, .shareLag,
                 .deadLetters,
                 .replication,
-                .liveness, .groupOffsets, .copies, .schemaChanges,
+                .liveness, .leaders, .groupOffsets, .copies, .schemaChanges,
                 .schemaQuestions, .lake, .relay, .derivation:
                 security.brokers
             case .brokerProbe(let usesTLS): usesTLS ? security.brokers ?? security.quorum : nil

@@ -86,6 +86,19 @@ extension Replica {
         requestSync()
     }
 
+    /// Leads no more, and serves no reader until the next epoch begins, because another broker knows that this one is over.
+    ///
+    /// - Returns: false if that was known already.
+    package func endLeadership(in epoch: LeaderEpoch) -> Bool {
+        let loops: [LoopWatch]? = state.withLock { state in
+            guard state.leaderEpoch == epoch, state.endedEpoch != epoch else { return nil }
+            state.endedEpoch = epoch
+            return state.begin(epoch, under: -1, on: .max).loops
+        }
+        tell(loops ?? [])
+        return loops != nil
+    }
+
     /// Takes the log out of service.
     package func fail(_ error: LogError) {
         let loops = state.withLock { state in

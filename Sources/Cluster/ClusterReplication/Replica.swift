@@ -86,6 +86,8 @@ package final class Replica: Sendable {
         var role = Role.following(leader: -1, epoch: .none)
         /// The last epoch that this broker has led to its end, and what it had committed by then.
         var lastLed: EpochEnd?
+        /// An epoch that is over, although no image has said so yet.
+        var endedEpoch: LeaderEpoch?
         var configuration: TopicConfiguration
         let backing: Backing
         /// Who must have a record before it is committed; nobody for the metadata log, where Raft decides.
@@ -347,7 +349,9 @@ extension Replica.State {
 
     /// Refuses where the log cannot be used.
     func checkService() throws(ReplicaError) {
-        guard knowsPartition else { throw .notLeader(leader: -1, epoch: leaderEpoch) }
+        guard knowsPartition, endedEpoch != leaderEpoch else {
+            throw .notLeader(leader: -1, epoch: leaderEpoch)
+        }
         switch service {
         case .online: return
         case .failed(let error), .interrupted(let error): throw .log(error)

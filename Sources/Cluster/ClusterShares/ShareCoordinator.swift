@@ -64,6 +64,10 @@ package final class ShareCoordinator: Coordinator {
         }
     }
 
+    package func close(partitionOf replica: Replica, in epoch: LeaderEpoch) {
+        partitions.close(partitionOf: replica, in: epoch)
+    }
+
     package func follow(_ image: MetadataImage, on node: Int32, _ replicas: Replicas) {
         partitions.follow(image, on: node, replicas) { [settings, memory] in
             ShareStatePartition(replica: $0, epoch: $1, settings: settings, memory: memory)

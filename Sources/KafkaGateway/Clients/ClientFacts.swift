@@ -34,6 +34,9 @@ struct ClientFacts {
         }
     }
 
+    /// Whether the client has produced or fetched here.
+    var hasRecords: Bool { produceVersion >= 0 || fetchVersion >= 0 }
+
     /// The name and the version of the latest request.
     var lastRequest: String? { last.map { "\($0.key) \($0.version)" } }
 

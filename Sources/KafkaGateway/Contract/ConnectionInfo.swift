@@ -64,6 +64,8 @@ package final class ConnectionInfo {
     private(set) var isForHttp: Bool = false
     /// When the first heartbeat of a classic group's member came over this connection.
     var firstHeartbeat: Instant?
+    /// Whether it has had a FindCoordinator request.
+    var hasSoughtCoordinator: Bool = false
     /// Whether share sessions may use this connection.
     var hasShareSessions = false
     /// Until when its share fetches get no records, because earlier ones have exceeded the quota.

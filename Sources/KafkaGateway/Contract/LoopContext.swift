@@ -4,6 +4,7 @@ package import ClusterMetadata
 package import ClusterReplication
 package import Configuration
 package import EventLoop
+package import KafkaProtocol
 import LogEngine
 package import OAuth
 import Queues
@@ -35,7 +36,7 @@ package final class LoopContext {
     package let mailbox: Mailbox<LoopEvent>
     /// The latest image that was posted to this loop.
     package internal(set) var image: MetadataImage { didSet { routingVersion += 1 } }
-    /// Changes with ``image`` and when the broker becomes stale: a client may then lose the right to read a replica here.
+    /// Changes with ``image`` and with ``stance``: a client may then lose the right to read a replica here.
     private(set) var routingVersion: Int = 0
     private(set) var recentlyFenced = RecentlyFenced()
     var nudges: ClientNudges
@@ -45,8 +46,8 @@ package final class LoopContext {
     private var hasJoined: Bool
     /// Whether ``image`` has the cluster's users and ACLs, and not only those of the node's last run.
     private(set) var hasMetadata: Bool
-    /// Whether others may lead the partitions of this broker, because it stood still: see ``ClusterBroker/PauseDetector``.
-    package private(set) var isStale = false
+    /// What the broker does with its clients' requests in this turn.
+    private(set) var stance: LeadershipDoubt.Stance = .serves
     /// This broker's settings in force: what it was started with, and what was changed since.
     package private(set) var configuration: BrokerConfiguration
     /// Decides what clients may do; nil where everybody may do everything.
@@ -148,26 +149,38 @@ package final class LoopContext {
     }
 
     /// Whether clients can use the broker.
-    package var isServing: Bool { hasJoined && !(isStale && broker.pauseDetector.isWithdrawn) }
+    package var isServing: Bool { hasJoined && stance != .isWithdrawn }
 
     /// Begins a turn of the loop.
     ///
-    /// - Returns: true if the broker has just become stale. The loop must then wake every request that waits, because
-    ///   no image will tell them that other brokers may lead or coordinate in its place.
+    /// - Returns: true if the broker's stance has changed. The loop must then wake every request that waits, and try to
+    ///   begin those that were held, because no image tells them of it.
     @discardableResult
     package func beginTurn(at now: Instant, _ wallTime: Timestamp) -> Bool {
         self.now = now
         self.wallTime = wallTime
-        let wasStale: Bool = isStale
-        isStale =
-            !broker.pauseDetector.check(at: now)
-            && (image.brokers.count > 1 || broker.pauseDetector.isWithdrawn)
-        guard isStale, !wasStale else { return false }
+        var next: LeadershipDoubt.Stance = broker.doubt.stance(at: now)
+        // Nobody can lead in the place of a single broker.
+        if next == .holds, image.brokers.count < 2 { next = .serves }
+        guard exchange(&stance, with: next) != next else { return false }
         routingVersion += 1
         // The fetch session of a follower looks only at the partitions whose replicas have woken it.
         for replica in broker.replicas.all { replica.wakeWatchers() }
         return true
     }
+
+    /// Whether a request may neither begin nor finish now, because the broker does not know whether it still leads.
+    ///
+    /// What the nodes need to find that out goes on. A relay holds nothing, because its frames must not outlast their epoch.
+    package func holds(_ api: ApiKey, on connection: ConnectionInfo) -> Bool {
+        guard stance == .holds, !endsWaits, !connection.isForControllers, connection.line == nil
+        else { return false }
+        return api == .fetch || api == .metadata
+            ? !connection.isFromPeer : table.row(api)?.isForNodes == false
+    }
+
+    /// The earliest time for the timer of a request that goes on waiting; a held one may be long past its deadline.
+    package var earliestRetry: Instant { now.advanced(byMilliseconds: stance == .holds ? 100 : 1) }
 
     /// Whether a request that waits until then must be answered now, with what there is.
     package func isDue(_ deadline: Instant) -> Bool { endsWaits || now >= deadline }

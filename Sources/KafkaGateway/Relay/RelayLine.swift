@@ -64,7 +64,7 @@ final class RelayLine {
     func pass(_ frame: RawSpan, hasRecords: Bool = false, in context: RequestContext) -> Outcome {
         let loop: LoopContext = context.loop
         // A relay that is about to stop answers what it has begun, so that no record must be sent twice.
-        guard brokenAt == .max, loop.isServing, !loop.isStale, isTargetLive(in: loop),
+        guard brokenAt == .max, loop.isServing, loop.stance == .serves, isTargetLive(in: loop),
             loop.image.brokers[loop.broker.nodeID]?.isUsable == true, let service = loop.relays,
             let parts = service.parts(on: loop.broker.core)
         else {

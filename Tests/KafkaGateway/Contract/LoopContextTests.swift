@@ -1,6 +1,7 @@
 import ClusterBroker
 import ClusterMetadata
 import Configuration
+import KafkaProtocol
 import Testing
 
 @testable import KafkaGateway
@@ -17,6 +18,23 @@ import Testing
         #expect(try world.alter(4, "1", (key, 1, nil)) == 0)
         #expect(try world.alter(4, "", (key, 1, nil)) == 0)
         #expect(world.context.configuration.connections.maxCountPerIP == Int(Int32.max))
+    }
+
+    @Test(arguments: [false, true])
+    func `after a pause only clients are held, and none of a single broker`(isAlone: Bool) throws {
+        let world = try ApiWorld()
+        if !isAlone { _ = try world.register() }
+        world.context.beginTurn(at: world.context.now, world.context.wallTime)
+        world.pass(milliseconds: 60_000)
+        #expect(world.context.beginTurn(at: world.context.now, world.context.wallTime) != isAlone)
+        func held() -> [ApiKey] {
+            [.produce, .fetch, .metadata, .apiVersions, .vote, .brokerHeartbeat].filter {
+                world.context.holds($0, on: world.connection)
+            }
+        }
+        #expect(held() == (isAlone ? [] : [.produce, .fetch, .metadata]))
+        world.connection.clientSoftwareName = "strom-peer"
+        #expect(held() == (isAlone ? [] : [.produce]))
     }
 
     @Test func `large appends to one log are written before the turn ends`() throws {

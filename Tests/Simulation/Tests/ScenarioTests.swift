@@ -52,6 +52,14 @@ struct ScenarioTests {
         try PauseWorld(seed: seed, faults: [fault]).run(steps: 1)
     }
 
+    /// The seed 2 has a separate controller.
+    @Test(arguments: [.longPauseOfAll, .lostController] as [PauseWorld.Fault], [1, 2] as [UInt64])
+    func `A broker in doubt waits, and one that knows refuses`(
+        fault: PauseWorld.Fault, seed: UInt64
+    ) throws {
+        try PauseWorld(seed: seed, faults: [fault]).run(steps: 1)
+    }
+
     @Test func `A row expires unless it has changed`() throws {
         var expiryCount = 0
         var idleExpiryCount = 0

@@ -52,7 +52,7 @@ package struct Scenario: Sendable, CustomStringConvertible {
             minEventsPerSeed: [
                 "withdrawals": 0.02, "dropped followers": 0.035, "needed followers": 0.035,
                 "refused copies": 0.02, "leaders without a mark": 0.02, "nudges": 0.1,
-                "unreachable brokers": 0.03,
+                "unreachable brokers": 0.03, "long pauses": 0.03, "replaced leaders": 0.02,
             ]
         ) { try PauseWorld(seed: $0) },
         Scenario("registry", seeds: 12, steps: 40) {

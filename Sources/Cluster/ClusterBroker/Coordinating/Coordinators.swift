@@ -5,6 +5,7 @@ import ClusterReplication
 import ClusterShares
 import ClusterTransactions
 import Configuration
+import KafkaProtocol
 import Syscalls
 import Telemetry
 
@@ -34,6 +35,11 @@ final class Coordinators: Sendable {
     ) {
         for each in all { each.follow(image, on: node, replicas) }
         for each in all { each.forget(topics: removedTopics, in: image, wallTime: wallTime) }
+    }
+
+    /// Ends the service of a replica's partition in an epoch, if one of them has it.
+    func close(partitionOf replica: Replica, in epoch: LeaderEpoch) {
+        for each in all { each.close(partitionOf: replica, in: epoch) }
     }
 
     /// Whether one of them has something to load that was not tried yet.

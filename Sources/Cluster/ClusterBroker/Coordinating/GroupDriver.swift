@@ -44,8 +44,11 @@ package final class GroupDriver: Sendable {
         [
             PeriodicTask(loading: core.groups, core.brokerLog),
             PeriodicTask { [self] round in
-                // Skip the round after a process pause: unread heartbeats in the sockets may keep sessions alive.
-                if !round.hasPaused { tickGroups(now: round.now, wallTime: round.wallTime) }
+                // After a process pause, heartbeats that are unread or held may keep sessions alive.
+                guard !round.hasPaused,
+                    !core.doubt.hasHeldRequests(at: round.now) || core.image.brokers.count < 2
+                else { return }
+                tickGroups(now: round.now, wallTime: round.wallTime)
             },
             PeriodicTask(everyMs: core.configuration.offsets.retentionCheckIntervalMs) {
                 [self] round in

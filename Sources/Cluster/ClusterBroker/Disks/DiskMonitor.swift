@@ -51,7 +51,7 @@ package final class DiskMonitor: Sendable {
 
     /// Whether the node cannot learn what the cluster decides, so that no request should wait for it.
     package var isCutOff: Bool {
-        guard !core.configuration.roles.isBroker else { return core.pauseDetector.isWithdrawn }
+        guard !core.configuration.roles.isBroker else { return core.doubt.isWithdrawn }
         return core.storage.disks.metadataFault == .hanging && !core.controller.isActive
     }
 
@@ -138,7 +138,7 @@ package final class DiskMonitor: Sendable {
     /// from the metadata.
     private func withheldReplicas(now: Instant) -> Set<PartitionKey> {
         let isCutOff =
-            core.pauseDetector.isWithdrawn || core.storage.disks.metadataFault == .hanging
+            core.doubt.isWithdrawn || core.storage.disks.metadataFault == .hanging
         var withheld: Set<PartitionKey> = []
         for directory in core.storage.directories {
             let health = core.storage.disks.health(of: directory)

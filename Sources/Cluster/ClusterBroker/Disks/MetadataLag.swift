@@ -3,7 +3,7 @@ import Syscalls
 
 /// Whether a broker's metadata is old because a disk does not store the metadata log, or blocks its replicas.
 ///
-/// Such a broker cannot learn who leads in its place, so it must answer no client (``PauseDetector/isWithdrawn``).
+/// Such a broker cannot learn who leads in its place, so it must answer no client (``LeadershipDoubt/isWithdrawn``).
 struct MetadataLag: Sendable {
     /// The last record of the image in force.
     private(set) var offset = Offset(rawValue: -1)

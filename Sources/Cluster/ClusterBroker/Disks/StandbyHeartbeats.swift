@@ -80,7 +80,7 @@ final class StandbyHeartbeats: Sendable {
         let now = core.clock()
         network?.wake(at: now.advanced(byMilliseconds: Self.intervalMs))
         core.storage.disks.observe(at: now)
-        if core.storage.disks.isHanging || core.pauseDetector.isWithdrawn { observer?() }
+        if core.storage.disks.isHanging || core.doubt.isWithdrawn { observer?() }
         guard !voters.isEmpty, core.storage.disks.metadataFault == .hanging else { return }
         // The periodic tasks may wait for a replica whose write is blocked.
         core.member.later(withinMs: 0) { [weak core] in core?.handOverQuorum() }

@@ -1,7 +1,5 @@
 import ClusterMetadata
-import ClusterPeers
 import ClusterReplication
-import KafkaMessages
 import KafkaProtocol
 import LogEngine
 import Syscalls
@@ -17,19 +15,7 @@ extension BrokerCore {
         let (image, now): (MetadataImage, Instant) = (image, clock())
         return replicasOnHalfFullDisks.filter { replica in
             image.topics[replica.topicID]?.anyPartition(replica.partition.partition.rawValue)?.isr
-                .allSatisfy { $0 == nodeID || pauseDetector.sharesLoss(with: $0, at: now) } == true
-        }
-    }
-
-    /// Asks the other brokers whether they have heard that this one is fenced, if ``replicasShortOfRoom`` depends on it.
-    func askWhetherFenced() {
-        guard !replicasOnHalfFullDisks.isEmpty else { return }
-        let now: Instant = clock()
-        for id in image.brokers.keys.sorted() where id != nodeID {
-            askBroker(id, DescribeClusterRequest(), over: .copies) { [pauseDetector, nodeID] in
-                guard $0?.brokers.contains(where: { $0.brokerId == nodeID }) == true else { return }
-                pauseDetector.note(listingBy: id, askedAt: now)
-            }
+                .allSatisfy { $0 == nodeID || doubt.sharesLoss(with: $0, at: now) } == true
         }
     }
 

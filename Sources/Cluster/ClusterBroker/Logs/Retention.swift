@@ -34,7 +34,6 @@ final class Retention: Sendable {
                 applyRetention(to: core.replicas.all, now: round.trustedTime)
             },
             PeriodicTask(everyMs: 1000) { [self] round in
-                core.askWhetherFenced()
                 guard isDue.withLock({ $0 }) else { return }
                 applyRetention(
                     to: core.replicasInFullDirectories + core.replicasShortOfRoom,

@@ -74,7 +74,7 @@ final class ClusterMember: Sendable {
     private let clock: @Sendable () -> Instant
     private let brokerLog: BrokerLog
     private let sessionMs: Int64
-    let pauseDetector: PauseDetector
+    let doubt: LeadershipDoubt
     let silence: SilenceDetector
     private let state: Monitor<State>
 
@@ -94,7 +94,7 @@ final class ClusterMember: Sendable {
         self.brokerLog = brokerLog
         self.sessionMs = sessionMs
         self.network = network
-        pauseDetector = PauseDetector(limitMs: sessionMs)
+        doubt = LeadershipDoubt(sessionMs: sessionMs)
         silence = SilenceDetector(timeoutMs: silenceMs)
         let target = Lock(Target())
         peers = network("strom-\(registration.id)") {
@@ -210,12 +210,12 @@ final class ClusterMember: Sendable {
         change { lifecycle, now in lifecycle.hurry(at: now) }
     }
 
-    /// Changes the metadata lag, and updates the pause detector under the same lock so that the two cannot disagree.
+    /// Changes the metadata lag, and updates ``doubt`` under the same lock so that the two cannot disagree.
     private func changeLag(_ body: (inout MetadataLag) -> Void) {
         let isNew = state.withLock { state in
             let wasWithdrawn = state.metadata.isWithdrawn
             body(&state.metadata)
-            pauseDetector.withdraw(state.metadata.isWithdrawn)
+            doubt.withdraw(state.metadata.isWithdrawn)
             return state.metadata.isWithdrawn && !wasWithdrawn
         }
         if isNew { brokerLog.cannotFollowMetadata() }
@@ -276,7 +276,7 @@ final class ClusterMember: Sendable {
     }
 
     private func diskReport(at now: Instant) -> DiskReport {
-        state.withLock { $0.disks }?.report(at: now, isCutOff: pauseDetector.isWithdrawn) ?? .sound
+        state.withLock { $0.disks }?.report(at: now, isCutOff: doubt.isWithdrawn) ?? .sound
     }
 
     /// The broker epoch that the controller has assigned; -1 before registration.
@@ -413,7 +413,7 @@ final class ClusterMember: Sendable {
             guard let response = try? result.get(), response.errorCode == 0 else {
                 return fail(try? result.get().errorCode)
             }
-            pauseDetector.confirm(heartbeatSentAt: sentAt)
+            doubt.confirm(heartbeatSentAt: sentAt)
             let now = clock()
             state.withLock { $0.answeredAt = now }
             noteOfflineReported(heartbeat.offlineLogDirs.count)

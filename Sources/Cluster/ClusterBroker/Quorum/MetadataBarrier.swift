@@ -95,7 +95,7 @@ extension BrokerCore {
     /// partitions to other replicas, which acknowledge nothing that it decides.
     package var hasLostController: Bool {
         !decidesAlone && storage.disks.metadataFault != .hanging
-            && pauseDetector.hasLostController(at: clock())
+            && doubt.hasLostController(at: clock())
     }
 
     /// As ``catchUpMetadata(_:)``, but a broker that has lost its controller goes on with the image that it has.

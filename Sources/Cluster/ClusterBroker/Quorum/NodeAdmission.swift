@@ -138,7 +138,7 @@ final class NodeAdmission: Sendable {
         guard admission.founding.withLock({ $0.noteCall(hasTopics: hasTopics, at: now) }) else {
             return
         }
-        core.pauseDetector.doubt(true)
+        core.doubt.doubtFounding(true)
         core.brokerLog.log.error(
             "another cluster expects its voter at this address; this new broker serves no clients meanwhile",
             ["advice": NodeRefusal.otherCluster.advice])
@@ -148,7 +148,7 @@ final class NodeAdmission: Sendable {
     private func reviewRefusals(at now: Instant) {
         admission.refusals.expire(at: now)
         guard admission.founding.withLock({ $0.expire(at: now) }) else { return }
-        core.pauseDetector.doubt(false)
+        core.doubt.doubtFounding(false)
         core.brokerLog.log.info("the other cluster calls no more; this broker serves clients again")
     }
 

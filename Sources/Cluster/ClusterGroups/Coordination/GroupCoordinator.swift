@@ -1,6 +1,7 @@
 package import ClusterCoordination
 package import ClusterMetadata
 package import ClusterReplication
+package import KafkaProtocol
 package import Syscalls
 package import Telemetry
 
@@ -47,6 +48,10 @@ package final class GroupCoordinator: Coordinator {
     /// When a group has something to do, unless something happens before.
     package var nextDeadline: Instant {
         all.reduce(.distantFuture) { min($0, $1.nextDeadline) }
+    }
+
+    package func close(partitionOf replica: Replica, in epoch: LeaderEpoch) {
+        partitions.close(partitionOf: replica, in: epoch)
     }
 
     package func follow(_ image: MetadataImage, on node: Int32, _ replicas: Replicas) {

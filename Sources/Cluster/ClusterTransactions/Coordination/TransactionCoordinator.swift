@@ -2,6 +2,7 @@ package import ClusterCoordination
 package import ClusterMetadata
 package import ClusterReplication
 package import EventLoop
+package import KafkaProtocol
 package import Syscalls
 package import Telemetry
 
@@ -59,6 +60,10 @@ package final class TransactionCoordinator: Coordinator {
             ending += try partition.listEnding()
         }
         return ending
+    }
+
+    package func close(partitionOf replica: Replica, in epoch: LeaderEpoch) {
+        partitions.close(partitionOf: replica, in: epoch)
     }
 
     package func follow(_ image: MetadataImage, on node: Int32, _ replicas: Replicas) {

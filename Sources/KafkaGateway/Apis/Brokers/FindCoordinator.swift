@@ -24,6 +24,7 @@ package enum FindCoordinator: Api {
     package static func begin(
         _ request: FindCoordinatorRequest, frame: inout MutableRawSpan, in context: RequestContext
     ) -> Outcome {
+        guard !sendsAway(context) else { return .close(.cutOff) }
         guard let name = KeyType(rawValue: request.keyType)?.topic(context),
             context.image.topics[name] == nil,
             let created = try? context.broker.topicCreator.createAutomatically(
@@ -33,6 +34,17 @@ package enum FindCoordinator: Api {
         var context = context
         context.forgetClient()
         return .wait(AwaitedTopic(request: request, context: context, offset: created.offset))
+    }
+
+    /// Whether the client should look for its coordinator at another broker, because this one is cut off.
+    ///
+    /// A client asks again when the coordinator does not work, and does so for ever on the connection that it has. Closing
+    /// that loses nothing if it has carried no records. The first search is answered, since no other broker may run.
+    private static func sendsAway(_ context: RequestContext) -> Bool {
+        exchange(&context.connection.hasSoughtCoordinator, with: true)
+            && !context.connection.facts.hasRecords && context.mayBeNudged
+            && context.image.brokers.count > 1
+            && context.broker.doubt.isCutOff(at: context.loop.now)
     }
 
     /// A request that has triggered the creation of the coordinators' topic, and waits for it to appear in the image.
@@ -62,14 +74,16 @@ package enum FindCoordinator: Api {
     ) -> Reply {
         var response = FindCoordinatorResponse()
         let addresses: [NodeAddress] = context.addresses
+        let reach: BrokerReach = BrokerReach(in: context)
         guard context.version < 4 else {
             response.coordinators = request.coordinatorKeys.map { key in
-                told(location(of: key, request.keyType, among: addresses, context), key)
+                told(location(of: key, request.keyType, among: addresses, reach, context), key)
             }
             return context.reply(response)
         }
         let answer = told(
-            location(of: request.key, request.keyType, among: addresses, context), request.key)
+            location(of: request.key, request.keyType, among: addresses, reach, context),
+            request.key)
         response.errorCode = answer.errorCode
         // Apache Kafka has a text for success, too, before version 4.
         response.errorMessage = answer.errorCode == 0 ? "NONE" : answer.errorMessage
@@ -103,7 +117,8 @@ package enum FindCoordinator: Api {
     }
 
     private static func location(
-        of key: String, _ keyType: Int8, among addresses: [NodeAddress], _ context: RequestContext
+        of key: String, _ keyType: Int8, among addresses: [NodeAddress], _ reach: BrokerReach,
+        _ context: RequestContext
     ) -> CoordinatorLocation {
         let type = KeyType(rawValue: keyType)
         guard let topic = type?.topic(context) else {
@@ -117,17 +132,20 @@ package enum FindCoordinator: Api {
             return .nowhere(
                 .invalidRequest, "Invalid key format: expected - groupId:topicId:partition")
         }
-        return leader(of: key, in: topic, among: addresses, context).map(CoordinatorLocation.broker)
+        return leader(of: key, in: topic, among: addresses, reach, context).map(
+            CoordinatorLocation.broker)
             ?? .nowhere(.coordinatorNotAvailable, "The coordinator is not available.")
     }
 
     /// Who leads the partition of a key; nil if the topic could not be created yet, or the partition has no leader.
     private static func leader(
-        of key: String, in name: String, among addresses: [NodeAddress], _ context: RequestContext
+        of key: String, in name: String, among addresses: [NodeAddress], _ reach: BrokerReach,
+        _ context: RequestContext
     ) -> NodeAddress? {
         guard let topic = context.image.topics[name] else { return nil }
         let index = JavaHash.partition(of: key, count: Int32(topic.partitions.count))
-        guard let leader = topic.partition(index)?.leader else { return nil }
+        guard let partition = topic.partition(index) else { return nil }
+        let leader: Int32 = reach.leader(of: index, partition, in: topic.id).id
         return addresses.first { $0.id == leader }
     }
 

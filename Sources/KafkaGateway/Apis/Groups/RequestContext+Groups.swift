@@ -44,10 +44,10 @@ extension RequestContext {
 
     /// Returns the partition of `__consumer_offsets` that holds a group; throws unless this broker coordinates it.
     ///
-    /// It also throws after the process has been paused, since another broker may have taken over and
+    /// It also throws while the broker cannot follow the metadata, since another broker may have taken over and
     /// have newer offsets.
     func groups(of groupID: String) throws(GroupError) -> OffsetsPartition {
-        guard !loop.isStale else { throw .notCoordinator }
+        guard loop.stance != .isWithdrawn else { throw .notCoordinator }
         return try broker.groups.partition(of: groupID, in: image)
     }
 

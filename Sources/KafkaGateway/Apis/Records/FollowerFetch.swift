@@ -46,7 +46,7 @@ struct FollowerFetch: Waiting {
     static func begin(
         _ request: FetchRequest, by follower: Follower, in context: RequestContext
     ) -> Outcome {
-        context.broker.pauseDetector.note(fetchBy: follower.id, at: context.loop.now)
+        context.broker.doubt.note(fetchBy: follower.id, at: context.loop.now)
         context.broker.silence.note(fetchBy: follower.id, at: context.loop.now)
         let copied: CopiedPartitions
         if request.sessionEpoch <= 0 {

@@ -58,8 +58,10 @@ extension RequestContext {
     {
         // With a hint, librdkafka would not ask for the metadata that has the new partitions.
         guard topic.scaling == nil, let image = topic.anyPartition(partition) else { return nil }
-        // A replica learns of a new leader before the loops get the image.
-        let successor = broker.replica(of: topic.id, partition)?.successor
+        // Another broker, or else the replica, knows of a new leader before the loops get the image.
+        let successor: LeadershipDoubt.Successor? =
+            broker.doubt.successors[PartitionKey(topic: topic.id, partition: partition)]
+            ?? broker.replica(of: topic.id, partition)?.successor
         if let successor, successor.epoch > image.leaderEpoch { return successor }
         // During a replay, a hint at this very broker would make clients retry without a pause.
         guard image.leadsAtOnce || image.leader != broker.nodeID || error == .fencedLeaderEpoch

@@ -38,7 +38,7 @@ extension LoopContext {
         guard let topic, let leader = topic.allPartitions.leader(of: partition) else {
             return .refused(.unknownTopicOrPartition)
         }
-        guard !isStale, let replica = broker.replica(of: topic.id, partition) else {
+        guard stance != .isWithdrawn, let replica = broker.replica(of: topic.id, partition) else {
             return .refused(.notLeaderOrFollower)
         }
         guard leader != broker.nodeID, !allowsFollower else { return .here(replica) }

@@ -61,7 +61,8 @@ private struct AwaitedStates: Waiting {
         let image = core.image
         let results = calls.map { call in
             let index =
-                image.hasShareGroups && !loop.isStale ? call.key.coordinator(in: image)?.index : nil
+                image.hasShareGroups && loop.stance != .isWithdrawn
+                ? call.key.coordinator(in: image)?.index : nil
             return core.shareCoordinator.perform(call, at: index, in: image, now: loop.wallTime)
         }
         // Only reads return batches, so closing the connection for lack of memory is safe: the caller can retry.

@@ -1,3 +1,5 @@
+import Bytes
+import ClusterBroker
 import ClusterMetadata
 import KafkaProtocol
 
@@ -7,6 +9,7 @@ import KafkaProtocol
 struct BrokerReach {
     /// For each unfenced broker, whether it has an endpoint on the client's listener.
     private let live: [Int32: Bool]
+    private let successors: [PartitionKey: LeadershipDoubt.Successor]
     private let unreachable: ErrorCode
     /// Whether the answer leaves out offline replicas, as version 0 of Metadata does (M-6).
     let hidesOffline: Bool
@@ -15,8 +18,19 @@ struct BrokerReach {
         let listener = context.connection.listener
         live = context.image.brokers.filter { !$0.value.isFenced }
             .mapValues { $0.endpoint(named: listener) != nil }
+        successors = context.broker.doubt.successors
         unreachable = context.version >= 6 ? .listenerNotFound : .leaderNotAvailable
         hidesOffline = context.version == 0
+    }
+
+    /// The leader of a partition: that of the image, unless another broker has told this one of a newer epoch.
+    func leader(of index: Int32, _ partition: PartitionImage, in topic: Uuid)
+        -> (id: Int32, epoch: LeaderEpoch)
+    {
+        guard let successor = successors[PartitionKey(topic: topic, partition: index)],
+            successor.epoch > partition.leaderEpoch
+        else { return (partition.leader, partition.leaderEpoch) }
+        return successor
     }
 
     /// Why this client cannot reach the leader: there is none (M-6), or not on its listener (M-7).

@@ -194,16 +194,17 @@ extension Metadata {
     private static func entry(_ topic: TopicImage, _ reach: BrokerReach) -> Entry {
         var entry: Entry = .init(name: topic.name, topicId: topic.id, isInternal: topic.isInternal)
         entry.partitions = topic.partitions.enumerated().map { index, partition in
-            self.partition(Int32(index), partition, reach)
+            self.partition(Int32(index), partition, of: topic.id, reach)
         }
         return entry
     }
 
     private static func partition(
-        _ index: Int32, _ image: PartitionImage, _ reach: BrokerReach
+        _ index: Int32, _ image: PartitionImage, of topic: Uuid, _ reach: BrokerReach
     ) -> Entry.Partitions {
+        let (leader, epoch): (Int32, LeaderEpoch) = reach.leader(of: index, image, in: topic)
         var partition: Entry.Partitions = .init(
-            partitionIndex: index, leaderId: image.leader, leaderEpoch: image.leaderEpoch.rawValue,
+            partitionIndex: index, leaderId: leader, leaderEpoch: epoch.rawValue,
             replicaNodes: image.replicas, isrNodes: image.isr,
             offlineReplicas: reach.offlineReplicas(of: image))
         if reach.hidesOffline, !partition.offlineReplicas.isEmpty {
@@ -211,7 +212,7 @@ extension Metadata {
             partition.isrNodes.removeAll(where: partition.offlineReplicas.contains)
             partition.errorCode = ErrorCode.replicaNotAvailable.rawValue
         }
-        if let error = reach.validationError(about: image.leader) {
+        if let error = reach.validationError(about: leader) {
             partition.leaderId = -1
             partition.errorCode = error.rawValue
         }

@@ -2,6 +2,7 @@ import ClusterBroker
 import ClusterCoordination
 import ClusterGroups
 import ClusterMetadata
+import ClusterBroker
 import ClusterTransactions
 import Configuration
 import Encoding
@@ -12,7 +13,7 @@ extension LoopContext {
     /// Returns the partition of `__transaction_state` that holds an id; throws unless this broker coordinates it.
     func transactions(of id: String) throws(TransactionError) -> TransactionsPartition {
         guard !id.isEmpty else { throw .invalidRequest }
-        guard !isStale else { throw .notCoordinator }
+        guard stance != .isWithdrawn else { throw .notCoordinator }
         return try broker.transactions.partition(of: id, in: image)
     }
 }

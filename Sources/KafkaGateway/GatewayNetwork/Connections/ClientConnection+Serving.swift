@@ -9,8 +9,8 @@ import Telemetry
 /// Starts the requests of a connection in the order in which they arrived.
 ///
 /// While a request waits, the next one starts only if both allow pipelining. Otherwise its frame is held in the input
-/// buffer, as it is while the client is throttled, the output is full or memory is short. Responses are sent in the
-/// order of the requests.
+/// buffer, as it is while the client is throttled, the output is full, memory is short or the broker does not know
+/// whether it still leads. Responses are sent in the order of the requests.
 extension ClientConnection {
     /// The limit of unanswered requests of one connection, which bounds its memory; Java's producer sends five by
     /// default.
@@ -67,7 +67,9 @@ extension ClientConnection {
 
     /// Whether the frame may begin now.
     private func mayBegin(_ frame: RawSpan) -> Bool {
-        guard !isStopping, muteTimer == nil, !isOutgoingFull else { return false }
+        guard !isStopping, muteTimer == nil, !isOutgoingFull,
+            !loop.context.holds(frame.apiKey, on: info)
+        else { return false }
         guard let last = waits.indices.last else { return true }
         let count: Int = max(waits.count, replies.count)
         guard count < Self.maxWaits || count < Self.maxDisklessWaits && loop.context.image.usesWals,

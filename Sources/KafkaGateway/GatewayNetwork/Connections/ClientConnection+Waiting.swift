@@ -42,7 +42,9 @@ extension ClientConnection {
         }
         let appends = loop.context.appends
         loop.waits.takeMoved(by: waits[index].entry) { waits[index].waiting.noteMove(of: $0) }
-        let answer = waits[index].waiting.finish(in: loop.context)
+        let answer: Reply? =
+            loop.context.holds(waits[index].api, on: info)
+            ? nil : waits[index].waiting.finish(in: loop.context)
         noteAppends(since: appends)
         _ = loop.memory.endWork()
         if exchange(&loop.memory.isAwaited, with: false) { loop.closeStalled() }
@@ -72,8 +74,7 @@ extension ClientConnection {
         let kept = Self.waitByteCount + waits[index].waiting.keptByteCount
         loop.memory.enter(kept - waits[index].charged, in: waits[index].waiting.account)
         waits[index].charged = kept
-        let soon: Instant = loop.events.now.advanced(byMilliseconds: 1)
-        let deadline: Instant = max(waits[index].waiting.deadline, soon)
+        let deadline: Instant = max(waits[index].waiting.deadline, loop.context.earliestRetry)
         guard deadline != waits[index].deadline else { return }
         loop.events.cancel(waits[index].timer)
         waits[index].timer = loop.events.schedule(at: deadline, onDeadline)

@@ -7,7 +7,8 @@ internal import Syscalls
 /// Handles the events from other threads, before the sockets are served.
 extension GatewayLoop {
     func readEvents() {
-        if context.beginTurn(at: events.now, .now()) { waits.wakeAll() }
+        let hasNewStance: Bool = context.beginTurn(at: events.now, .now())
+        if hasNewStance { waits.wakeAll() }
         inbox.events.drain(read)
         for event in inbox.arrivals.drain() {
             switch event {
@@ -20,6 +21,8 @@ extension GatewayLoop {
             }
         }
         askWoken()
+        guard hasNewStance else { return }
+        for connection in connections.values where connection.isHeld { connection.proceed() }
     }
 
     private func read(_ event: LoopEvent) {

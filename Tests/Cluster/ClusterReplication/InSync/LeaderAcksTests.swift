@@ -27,6 +27,19 @@ import Testing
         try leader.awaitsCommit(of: batch, tell: Mailbox<LoopEvent>())
     }
 
+    @Test func `a leader that knows its epoch to be over acknowledges nothing until the next`()
+        throws
+    {
+        world.elect(1)
+        let waiting = try world.append("a", to: 1)
+        #expect(!leader.endLeadership(in: .none))
+        #expect(leader.endLeadership(in: leader.leaderEpoch))
+        #expect(throws: ReplicaError.self) { try awaits(waiting) }
+        #expect(throws: ReplicaError.self) { try world.append("b", to: 1) }
+        world.elect(1)
+        #expect(try awaits(world.append("c", to: 1)))
+    }
+
     @Test func `a write waits until the mark is stored, and again once its end is asked for`()
         throws
     {

@@ -3,10 +3,25 @@ import KafkaMessages
 import KafkaProtocol
 import Testing
 
+@testable import ClusterBroker
 @testable import KafkaGateway
 @testable import GatewayFixtures
 
 @Suite struct FindCoordinatorTests {
+    @Test(arguments: [false, true])
+    func `a broker that is cut off answers a client's first search only`(isListed: Bool) throws {
+        let world = try FailoverWorld().api
+        world.connection.clientSoftwareName = FailoverWorld.librdkafka
+        world.broker.doubt.confirm(heartbeatSentAt: world.context.now)
+        world.pass(milliseconds: 10_000)
+        if isListed { world.broker.doubt.note(listingBy: 2, askedAt: world.context.now) }
+        func isAnswered() -> Bool {
+            (try? world.begin(FindCoordinator.self) { $0.coordinatorKeys = ["g"] }) != nil
+        }
+        #expect(isAnswered())
+        #expect(isAnswered() == isListed)
+    }
+
     @Test(arguments: FindCoordinator.versions)
     func `every key has an answer of its own`(version: Int16) throws {
         let world = try ApiWorld()

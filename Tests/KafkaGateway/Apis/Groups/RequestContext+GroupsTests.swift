@@ -1,10 +1,10 @@
-import ClusterBroker
 import ClusterGroups
 import Configuration
 import KafkaMessages
 import KafkaProtocol
 import Testing
 
+@testable import ClusterBroker
 @testable import KafkaGateway
 @testable import GatewayFixtures
 
@@ -28,13 +28,9 @@ import Testing
     }
 
     /// Another broker may have newer offsets.
-    @Test func `after a pause a broker answers for no group until the controller has confirmed it`()
-        throws
-    {
+    @Test func `a broker that cannot follow the metadata answers for no group`() throws {
         let (world, _) = try ApiWorld.withClassicGroup()
-        _ = try world.register()
-        world.context.beginTurn(at: world.context.now, world.context.wallTime)
-        world.pass(milliseconds: 60_000)
+        world.broker.doubt.withdraw(true)
         world.context.beginTurn(at: world.context.now, world.context.wallTime)
         let codes = try answers(in: world)
         let expected = ErrorCode.notCoordinator.rawValue

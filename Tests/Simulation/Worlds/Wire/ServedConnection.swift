@@ -46,10 +46,10 @@ final class ServedConnection {
             self.send = send
         }
 
-        func wait(_ waiting: any Waiting, now: Instant) {
+        func wait(_ waiting: any Waiting, in loop: LoopContext) {
             self.waiting = waiting
             watched = waiting.watched
-            deadline = max(waiting.deadline, now.advanced(byMilliseconds: 1))
+            deadline = max(waiting.deadline, loop.earliestRetry)
         }
     }
 
@@ -128,7 +128,7 @@ final class ServedConnection {
         if let end = heldUntil, end <= loop.now { heldUntil = nil }
         while !isClosed {
             if isClientGone { answerNow(in: loop) { !$0.isAwaitedAtStop } }
-            guard let next = received.first, mayBegin(next) else { return }
+            guard let next = received.first, mayBegin(next, in: loop) else { return }
             if next.apiKey != .produce || loop.mustWriteAppends { gateway.writeAppends() }
             if !isClosed { begin(next, in: gateway) }
         }
@@ -143,8 +143,8 @@ final class ServedConnection {
         if isClientGone || isStopping, !hasRequests { close() }
     }
 
-    private func mayBegin(_ request: Request) -> Bool {
-        guard heldUntil == nil else { return false }
+    private func mayBegin(_ request: Request, in loop: LoopContext) -> Bool {
+        guard heldUntil == nil, !loop.holds(request.apiKey, on: info) else { return false }
         guard let last = owed.last(where: { $0.waiting != nil }) else { return true }
         return request.apiKey.isPipelined(after: last.apiKey)
             && last.waiting?.allowsPipelining == true
@@ -167,7 +167,7 @@ final class ServedConnection {
             answer(request, with: reply, in: loop)
             owed.append(request)
         case .wait(let waiting):
-            request.wait(waiting, now: loop.now)
+            request.wait(waiting, in: loop)
             owed.append(request)
         case .silenceAndPause(let milliseconds): hold(for: milliseconds, in: loop)
         case .close:
@@ -182,10 +182,10 @@ final class ServedConnection {
         guard var waiting = request.waiting.take() else { return }
         request.isWoken = false
         let appends = loop.appends
-        let reply = waiting.finish(in: loop)
+        let reply: Reply? = loop.holds(request.apiKey, on: info) ? nil : waiting.finish(in: loop)
         if loop.appends != appends { hasUnwritten = true }
         _ = loop.memory.endWork()
-        guard let reply else { return request.wait(waiting, now: loop.now) }
+        guard let reply else { return request.wait(waiting, in: loop) }
         answer(request, with: reply, in: loop)
     }
 

@@ -209,6 +209,7 @@ final class SimulatedConnection: @unchecked Sendable {
             on: target.listener, port: address.port, relayingTo: line?.target
         ) { [self] in reset(.disconnected) }
         if let line { connection.info.principal = line.principal }
+        if let check { connection.info.clientSoftwareName = check.request.clientSoftwareName }
         served = (connection, process.number)
         return connection
     }

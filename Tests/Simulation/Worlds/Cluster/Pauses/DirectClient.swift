@@ -26,6 +26,8 @@ final class DirectClient: @unchecked Sendable {
     private(set) var acknowledged: [Int] = []
     /// The refusals and hints that it has got.
     private(set) var nudgeCount: Int = 0
+    /// The leader that its first refusal has named.
+    private(set) var namedLeader: Int32?
     private let id: Int64
     private let stage: ClusterStage
     private let connection: SimulatedConnection
@@ -107,6 +109,7 @@ final class DirectClient: @unchecked Sendable {
             guard ProduceAnswer(response).error == .notLeaderOrFollower,
                 process.broker.replica(of: topic.id, partition)?.leaderEpoch.rawValue == 0,
                 process.ledReplica(of: topic.id, partition) != nil,
+                process.broker.doubt.successors.isEmpty,
                 (try? numbers(in: process))?.contains(number) == true
             else { return }
             process.checkers.report("PA8", "\(name) is refused \(number), which is stored")
@@ -122,7 +125,10 @@ final class DirectClient: @unchecked Sendable {
         if response.nodeEndpoints.contains(where: { $0.port == 0 }) { nudgeCount += 1 }
         switch ProduceAnswer(response).error {
         case .none: acknowledged.append(number)
-        case let other: error = error ?? other
+        case let other where error == nil:
+            error = other
+            namedLeader = response.responses.first?.partitionResponses.first?.currentLeader.leaderId
+        default: break
         }
     }
 

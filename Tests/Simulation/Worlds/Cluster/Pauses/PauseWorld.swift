@@ -26,6 +26,10 @@ package final class PauseWorld: SeededWorld {
         case noWayOut
         case hangingLoop
         case pauseOfAll
+        /// All sessions could have ended, but no controller has run to end them.
+        case longPauseOfAll
+        /// The victim loses its links to the controllers, and keeps those to the other brokers.
+        case lostController
         case pauseOfOthers
         case stutter
         /// A member of the in-sync set stops while a follower is held out.
@@ -33,8 +37,8 @@ package final class PauseWorld: SeededWorld {
 
         var allowance: EarlyChanges.Allowance {
             switch self {
-            case .pauseOfAll: .nothing
-            case .cutLink, .noWayOut: .drops
+            case .pauseOfAll, .longPauseOfAll: .nothing
+            case .cutLink, .noWayOut, .lostController: .drops
             case .pause, .isolation, .noWayIn, .hangingLoop, .pauseOfOthers, .stutter, .secondLoss:
                 .withdrawals
             }
@@ -108,6 +112,10 @@ package final class PauseWorld: SeededWorld {
             world.hangLoop(of: trial.victim)
             try awaitReplacement(in: trial)
         case .pauseOfAll: try pauseAll(durationMs: min(durationMs, 6_000))
+        case .longPauseOfAll:
+            try pauseAll(durationMs: random.number(in: 7_000..<20_000))
+            count("long pauses")
+        case .lostController: try cutFromController(in: trial)
         case .pauseOfOthers: try pauseOthers(in: trial)
         case .stutter:
             try stutter(trial.victim, pauseMs: 300, periodMs: 1_000, times: 8)
@@ -231,6 +239,36 @@ package final class PauseWorld: SeededWorld {
         guard durationMs >= 2_000 else { return }
         if reachesController { try checkDropped(in: trial) }
         try world.pass(durationMs - 2_000)
+    }
+
+    /// PA10: a leader that can ask another broker learns of its successor, refuses its clients, and names the successor.
+    private func cutFromController(in trial: Trial) throws {
+        let victim: ClusterNode = trial.victim
+        guard let controller = world.activeController, controller !== victim else { return }
+        let writer: DirectClient = trial.beginWriterAtVictim()
+        let ends: [Int] = world.nodes.filter { $0 === controller || !world.settings.isBroker($0) }
+            .map(\.index)
+        world.stage.state.withLock { [cut = victim.index] state in
+            for end in ends {
+                state.network.cut(from: cut, to: end)
+                state.network.cut(from: end, to: cut)
+            }
+        }
+        try world.wait("\(victim.name) is not replaced", breaking: "OP1", seconds: 20) {
+            !trial.leaders.contains(victim.id)
+        }
+        try world.pass(1_500)
+        let before: [Int] = trial.leaderAckCounts
+        try world.pass(1_500)
+        try hold(
+            "PA10", trial.leaderAckCounts == before,
+            "\(victim.name) is replaced, and its acknowledgements go from \(before) to \(trial.leaderAckCounts)"
+        )
+        let successor: Int32 = trial.states(of: trial.usual)[0].leader
+        try hold(
+            "PA10", writer.namedLeader == successor,
+            "\(writer.name) is not sent to broker \(successor): \(writer.failure ?? "it waits")")
+        count("replaced leaders")
     }
 
     private func checkDropped(in trial: Trial) throws {

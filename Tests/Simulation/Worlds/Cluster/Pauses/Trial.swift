@@ -76,6 +76,9 @@ final class Trial {
     /// Begins only ``writer``.
     func beginWriter() { add(.writes(acks: -1), usual, 1, at: leader, "librdkafka 2.3.0") }
 
+    /// Begins a client whose records wait for the victim's followers.
+    func beginWriterAtVictim() -> DirectClient { add(.writes(acks: -1), usual, 0, at: victim) }
+
     func beginClients(lateMs: Int) {
         beginWriter()
         add(.writes(acks: -1, isIdempotent: true), usual, 1, at: leader, "librdkafka 2.3.0")
@@ -83,21 +86,23 @@ final class Trial {
         add(.writes(acks: -1), usual, 2, at: third, "librdkafka 2.16.0")
         add(.writes(acks: 0, isIdempotent: true), usual, 2, at: third, "librdkafka 2.3.0")
         add(.writes(acks: -1), tight[0], 0, at: leader)
+        add(.writes(acks: -1), tight[1], 0, at: victim)
         add(.writes(acks: 1), hasty, 0, at: victim)
         add(.writes(acks: 0), hasty, 1, at: victim)
-        add(.writes(acks: 1), hasty, 2, at: victim, afterMs: lateMs)
-        latecomer = clients.last
+        latecomer = add(.writes(acks: 1), hasty, 2, at: victim, afterMs: lateMs)
     }
 
+    @discardableResult
     private func add(
         _ work: DirectClient.Work, _ topic: SharedTopic, _ partition: Int32, at node: ClusterNode,
         _ software: String = "simulation 1", afterMs: Int = 100
-    ) {
+    ) -> DirectClient {
         let client: DirectClient = DirectClient(
             clients.count, work, of: topic, partition, software: software,
             at: PeerAddress(host: node.address.host, port: node.address.port), on: world.stage)
         clients.append(client)
         world.stage.later(Int64(afterMs) * 1_000) { client.proceed() }
+        return client
     }
 
     func stopClients() throws {
@@ -121,6 +126,7 @@ final class Trial {
             let stored: [Int] = try client.numbers(in: process)
             let lost: Set<Int> = Set(client.acknowledged).subtracting(stored)
             let lostNothing: String = "\(client.name) has lost \(lost.sorted())"
+            if changes.allowance == .nothing { try checkUndisturbed(client, stored, "PA11") }
             if client.topic.id != hasty.id {
                 try hold("R2", lost.isEmpty, lostNothing)
                 guard client.topic.id == usual.id, state.leaderEpoch.rawValue == 0,
