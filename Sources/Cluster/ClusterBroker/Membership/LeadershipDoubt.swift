@@ -33,7 +33,7 @@ package final class LeadershipDoubt: Sendable {
     private let sessionMs: Int64
     private let state: Lock<State> = Lock(State())
 
-    /// The interval of the questions. The first waits so long after a pause, because the controller's answer says more.
+    /// The interval of the questions; after a pause the first waits so long, because the controller's answer says more.
     static let askingMs: Int64 = 500
     /// A follower that still follows this broker fetches several times in this time.
     private static let followerSilenceMs: Int64 = 2000
