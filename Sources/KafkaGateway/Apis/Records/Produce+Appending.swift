@@ -152,7 +152,8 @@ extension Produce.Pending {
             // Every refusal passes here.
             if case .success(let topic) = found { error.report(at: topic, in: context) }
             let batch: SequencedBatch? = SequencedBatch(asked, of: named, found, in: frame.bytes)
-            let told: ProduceRefusal = batch?.note(error, in: context.loop) ?? error
+            let told: ProduceRefusal =
+                batch.map { $0.note($0.soften(error, in: context), in: context.loop) } ?? error
             refuse(told, RequestedTopic(named, version: context.version), &entry)
         }
         return entry

@@ -12,8 +12,8 @@ struct ProduceRefusal: Error {
     var problems: [RecordProblem] = []
     /// Why a created or a merged table cannot take them, with nothing of their content.
     var misfit: String?
-    /// Whether the only reason is that the log does not know the producer.
-    var isOfUnknownProducer = false
+    /// Whether the only reason is that an earlier batch of the producer may still come.
+    var isDoubted = false
     /// Whether it is only put off, until the validator has judged its schemas.
     var awaitsVerdict = false
     /// How far the unfinished check of a ``WriteCondition`` has come; the answer has it as its base offset.
@@ -45,7 +45,7 @@ struct ProduceRefusal: Error {
     init(_ error: ReplicaError) {
         code = error.code
         if case .log(.producer(.unknownProducer)) = error {
-            isOfUnknownProducer = true
+            isDoubted = true
             message = "An earlier batch of the producer may be missing. Send the batches again."
         }
         if case .log(.producer(.reusedSequence)) = error {

@@ -142,7 +142,7 @@ enum ProducedBatch {
                 continue
             } catch {
                 let refusal = ProduceRefusal(error)
-                guard refusal.isOfUnknownProducer else { throw refusal }
+                guard refusal.isDoubted else { throw refusal }
                 switch judge(header) {
                 case .admitted: unknown = .admit
                 case .outOfOrder: throw ProduceRefusal(.outOfOrderSequenceNumber)

@@ -44,7 +44,7 @@ struct SequencedBatch {
         let code: ErrorCode = loop.broker.refusedBatches.withLock { refused in
             refused.note(
                 header, in: stream, topic: topic?.id, code: refusal.code,
-                wasDoubted: refusal.isOfUnknownProducer, now: loop.now)
+                wasDoubted: refusal.isDoubted, now: loop.now)
         }
         guard code != refusal.code else { return refusal }
         var behind: ProduceRefusal = ProduceRefusal(code)
@@ -52,20 +52,36 @@ struct SequencedBatch {
         return behind
     }
 
+    /// Turns the first refusal for a gap at a new leader into one after which the batch comes again.
+    ///
+    /// librdkafka can send its next batch to the new leader before the one that the old leader has refused. Upon
+    /// OUT_OF_ORDER_SEQUENCE_NUMBER it raises its epoch, and writes records twice. A transaction would only abort.
+    func soften(_ refusal: ProduceRefusal, in context: RequestContext) -> ProduceRefusal {
+        guard refusal.code == .outOfOrderSequenceNumber, context.connection.isFromLibrdkafka,
+            !header.isTransactional, hadOtherLeader(in: context.loop),
+            judge(in: context.loop) == .sendAgain
+        else { return refusal }
+        return ProduceRefusal(ReplicaError.log(.producer(.unknownProducer(header.producerID))))
+    }
+
     /// Whether this batch may not begin its transaction, because the one before it is to be sent again.
     func overtakes(in loop: LoopContext) -> Bool {
         loop.broker.refusedBatches.withLock { $0.overtakes(header, in: stream) }
     }
 
-    /// Decides whether the log may accept this batch as the first of a producer that it does not know.
+    /// Decides about this batch where the log cannot tell whether one before it is still to come.
     func judge(in loop: LoopContext) -> RefusedBatches.Verdict {
-        // The replica learns of a new epoch before the loop does.
-        let epoch = topic.flatMap { loop.broker.replica(of: $0.id, partition) }?.leaderEpoch
-        let isNameReused = topic.map { loop.broker.deletedNames.contains($0.name) } ?? false
-        let hadOtherLeader = loop.image.brokers.count > 1 && (epoch?.rawValue != 0 || isNameReused)
+        let hadOtherLeader: Bool = hadOtherLeader(in: loop)
         return loop.broker.refusedBatches.withLock { refused in
             refused.judge(
                 header, in: stream, topic: topic?.id, hadOtherLeader: hadOtherLeader, now: loop.now)
         }
+    }
+
+    private func hadOtherLeader(in loop: LoopContext) -> Bool {
+        // The replica learns of a new epoch before the loop does.
+        let epoch = topic.flatMap { loop.broker.replica(of: $0.id, partition) }?.leaderEpoch
+        let isNameReused = topic.map { loop.broker.deletedNames.contains($0.name) } ?? false
+        return loop.image.brokers.count > 1 && (epoch?.rawValue != 0 || isNameReused)
     }
 }

@@ -89,6 +89,29 @@ import Testing
         for sequence in 0..<2 as Range<Int32> { #expect(try send(world, sequence) == .none) }
     }
 
+    @Test(arguments: [true, false])
+    func `librdkafka sends the batch behind the first gap at a new leader again`(isLibrdkafka: Bool)
+        throws
+    {
+        let world = try ApiWorld()
+        _ = try world.ask(ApiVersions.self, version: 3) {
+            $0.clientSoftwareName = isLibrdkafka ? "librdkafka" : "other"
+            $0.clientSoftwareVersion = "2.3.0"
+        }
+        let epoch = try create(on: [2, 1], in: world)
+        _ = try world.broker.controller.fence(2, epoch: epoch, now: world.context.wallTime)
+        world.settle()
+        let code: ErrorCode = isLibrdkafka ? .notEnoughReplicas : .outOfOrderSequenceNumber
+        #expect(try send(world, 0) == .none)
+        #expect(try send(world, 2) == code)
+        #expect(try send(world, 3) == code)
+        for sequence in 1..<4 as Range<Int32> { #expect(try send(world, sequence) == .none) }
+        // A gap that stays is told of.
+        #expect(try send(world, 5) == code)
+        #expect(try send(world, 5) == .outOfOrderSequenceNumber)
+        #expect(try send(world, 6) == .outOfOrderSequenceNumber)
+    }
+
     @Test func `a batch that went to the leader of a deleted topic is not overtaken`() throws {
         let world = try ApiWorld()
         _ = try create(on: [2], in: world)
