@@ -43,7 +43,7 @@ groups:
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $value }} voters are down"
+          summary: "{{ $value }} voters are down or cut off"
           description: The quorum needs a majority. `strom cluster status` names them.
       - alert: StromVoteLost
         expr: strom_quorum_vote_lost > 0

@@ -192,7 +192,7 @@ struct Balancer: Sendable {
             let reason =
                 short.isEmpty || !queue.isRepair
                 ? Self.whyReplicasStay(on: node, in: image) : DiskRoom.shortage(on: short)
-            setStatus(.paused, "node \(node) is down, and \(reason)", pending: 0)
+            setStatus(.paused, "node \(node) is unavailable, and \(reason)", pending: 0)
         } else if plan.isEmpty, !short.isEmpty {
             setStatus(
                 .balanced, "as far as there is room; \(DiskRoom.shortage(on: short))", pending: 0)

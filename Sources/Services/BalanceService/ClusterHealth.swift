@@ -50,7 +50,7 @@ struct ClusterHealth {
         }
         countRoom(reported, reports, in: image)
         findDownBrokers(in: image)
-        if down.count > image.liveBrokers.count { obstacle = "most brokers are down" }
+        if down.count > image.liveBrokers.count { obstacle = "most brokers are unavailable" }
     }
 
     /// Sets each broker's room: that of its report, less what moves and lagging replicas will still write.
@@ -82,7 +82,7 @@ struct ClusterHealth {
     func degradation(in image: MetadataImage, without dead: [Int32]) -> String? {
         let own = BalancerMoves(in: image)
         var reason: String? =
-            down.first { !dead.contains($0) }.map { "node \($0) is down" } ?? nodeTrouble
+            down.first { !dead.contains($0) }.map { "node \($0) is unavailable" } ?? nodeTrouble
         image.forEachPartition { _, key, partition in
             guard reason == nil, !partition.replicas.contains(where: dead.contains) else { return }
             if partition.isMoving, !own.isRunning(key, partition) {

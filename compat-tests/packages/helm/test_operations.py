@@ -158,7 +158,7 @@ def test_nothing_else_is_stopped_while_a_broker_is_down(release):
         release.wait(lambda: may_evict(release, "strom-2"), "the budget allows an eviction")
         processes[1].send_signal(signal.SIGSTOP)
         release.wait(lambda: not may_evict(release, "strom-2"), "the budget is used up")
-        release.refuse("node 1 is down, so a restart of node 2", image={"tag": "next"})
+        release.refuse("node 1 is not up, so a restart of node 2", image={"tag": "next"})
         release.apply(upgrade={"allowDownNodes": True})
         processes[0].send_signal(signal.SIGSTOP)
         release.refuse("does not say whether replicas remain", brokers={"replicas": 2})

@@ -47,7 +47,7 @@ def test_empty_node_is_filled():
         assert cluster.counts() == {1: 4, 2: 4, 3: 4, 4: 4}
         cluster.fill([MIB / 8] * 8)
         cluster.node(3).end(signal.SIGKILL)
-        cluster.await_state("paused: node 3 is down")
+        cluster.await_state("paused: node 3 is unavailable")
         cluster.set("strom.balance.replace.after.ms=0")
         until(lambda: cluster.counts() == {1: 4, 2: 4, 4: 8}, "node 4 takes over", 90, pause=0.1)
         assert all(cluster.stored(4, index) > MIB / 8 for index in range(8))
@@ -132,11 +132,11 @@ def test_dead_node_is_spared():
         cluster.create([[3]], "single")
         cluster.set("strom.nodes.maintenance=3 strom.balance=on strom.balance.replace.after.ms=0")
         cluster.node(3).end(signal.SIGKILL)
-        cluster.await_state("paused: node 3 is down\n")
+        cluster.await_state("paused: node 3 is unavailable\n")
         assert cluster.places() + cluster.places("single") == [[1, 3], [3]]
         cluster.set("strom.nodes.maintenance=")
         until(lambda: cluster.places() + cluster.places("single") == [[1, 2], [3]], "one replacement")
-        cluster.await_state("paused: node 3 is down, and its replicas have no source")
+        cluster.await_state("paused: node 3 is unavailable, and its replicas have no source")
 
 
 @pytest.mark.long
@@ -149,7 +149,7 @@ def test_stuck_move_blocks_no_repair():
         cluster.node(3).end(signal.SIGKILL)
         cluster.set("strom.balance.replace.after.ms=0")
         until(lambda: cluster.places("double") == [[1, 2]], "the replacement", 60, pause=0.1)
-        cluster.await_state("paused: node 3 is down, and its replicas have no source")
+        cluster.await_state("paused: node 3 is unavailable, and its replicas have no source")
 
 
 def test_commands_during_a_plan():

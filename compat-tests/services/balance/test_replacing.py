@@ -89,7 +89,7 @@ def test_no_disk_is_overfilled() -> None:
             nonlocal peak
             peak = max(peak, small.used())
             # It may also pause earlier, until the node's next report shows that the first copies took less than planned.
-            return peak > limit / 2 and "paused: node 4 is down, and node 3 has no room" in cluster.do("cluster status")
+            return peak > limit / 2 and "paused: node 4 is unavailable, and node 3 has no room" in cluster.do("cluster status")
 
         until(has_given_up, "the balancer uses the room, and says that there is no more", 60, pause=0.05)
         assert max(peak, small.used()) <= limit and 0 < cluster.counts()[3] < 24, (peak, cluster.counts())
@@ -161,7 +161,7 @@ def test_pinned_topic() -> None:
         cluster.await_state("balanced")
         cluster.node(4).end(signal.SIGKILL)
         cluster.set(REPLACING)
-        cluster.await_state("paused: node 4 is down, and has replicas of a topic with strom.pinned")
+        cluster.await_state("paused: node 4 is unavailable, and has replicas of a topic with strom.pinned")
         assert cluster.places("fixed") == places
         cluster.do("topic reassign fixed --to 1,2 --wait")
         cluster.await_state("balanced")

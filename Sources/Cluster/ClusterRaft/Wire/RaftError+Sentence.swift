@@ -22,7 +22,7 @@ extension RaftError {
         case .doesNotVote(let replica), .cannotRemove(let replica):
             "Cannot remove voter \(replica.text) from the set of voters"
         case .wouldLoseQuorum:
-            "Too many of the remaining voters are down to form a majority. Replace these first"
+            "Too many of the remaining voters are unavailable to form a majority. Replace these first"
         case .versionNotSupported(let replica):
             "Aborted add voter operation for \(replica.text) since it doesn't support the finalized "
                 + "kraft.version"

@@ -135,7 +135,8 @@ enum MoveCalls {
     private static func warningOfFencedBrokers(_ call: ApiCall) throws -> String? {
         let fenced = try call.client.cluster().brokers.filter(\.isFenced).map(\.brokerId).sorted()
         return fenced.isEmpty
-            ? nil : "broker \(fenced.commaSeparated) is down, and keeps its rate if it has one"
+            ? nil
+            : "broker \(fenced.commaSeparated) is unavailable, and keeps its rate if it has one"
     }
 
     private static func result(_ outcomes: [PartitionOutcome], _ done: String, warning: String?)

@@ -20,7 +20,7 @@ package struct Move {
         ])
     }
 
-    /// What the move waits for, such as `orders:0 to be copied to broker 2, which is down`.
+    /// What the move waits for, such as `orders:0 to be copied to broker 2, which is unavailable`.
     package func cause(by client: KafkaClient) -> String {
         cause(running: (try? client.metadata(of: []).brokers.map(\.nodeId)) ?? replicas)
     }
@@ -28,10 +28,10 @@ package struct Move {
     /// What the move waits for, given the brokers that are running.
     package func cause(running: [Int32]) -> String {
         if let broker = replicas.first(where: { !running.contains($0) && !removing.contains($0) }) {
-            return "\(name) to be copied to broker \(broker), which is down"
+            return "\(name) to be copied to broker \(broker), which is unavailable"
         }
         if Set(replicas).subtracting(adding).isDisjoint(with: running) {
-            return "\(name) to be copied, but the brokers that have it are down"
+            return "\(name) to be copied, but the brokers that have it are unavailable"
         }
         let targets = adding.isEmpty ? replicas.filter { !removing.contains($0) } : adding
         return "\(name) to be copied to broker \(targets.commaSeparated)"

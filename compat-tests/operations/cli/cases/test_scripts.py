@@ -46,7 +46,7 @@ def test_kafka_reassign_partitions_prints_what_scripts_read():
         assert "--additional" in tool("--execute", *moves, code=1)
         tool("--execute", *moves, "--additional")
         waited = strom("topic", "reassign", "orders:0", "--to", "2", "--wait", "--timeout", "1", broker=first, code=1)
-        assert "waiting for orders:0 to be copied to broker 2, which is down" in waited, waited
+        assert "waiting for orders:0 to be copied to broker 2, which is unavailable" in waited, waited
 
         assert "Successfully cancelled partition reassignment for: orders-0" in tool("--cancel", *moves, "--preserve-throttles")
         assert "but replica set is 1 rather than 2." in tool("--verify", *moves, "--preserve-throttles")

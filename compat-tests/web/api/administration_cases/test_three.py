@@ -183,4 +183,4 @@ def test_lists_go_on_without_a_frozen_or_dead_node(cluster):
     problem = next(problem for problem in api.get("/cluster")["problems"] if problem["node"] == victim.node)
     assert "is down" in problem["problem"] and "Start it again" in problem["advice"]
     api.get(f"/brokers/{victim.node}/configs", status=503)
-    assert "is down" in api.delete("/moves/throttle")["warning"]
+    assert "is unavailable" in api.delete("/moves/throttle")["warning"]

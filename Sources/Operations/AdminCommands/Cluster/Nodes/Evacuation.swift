@@ -84,7 +84,7 @@ struct Evacuation {
         }
     }
 
-    /// Warns of moves to brokers that are down, of fewer racks, and of a default replication factor that gets too high.
+    /// Warns of moves to fenced brokers, of fewer racks, and of a default replication factor that gets too high.
     func warnings(about plan: MovePlan) throws -> [String] {
         let brokers = try client.cluster().brokers
         var warnings: [String] = []
@@ -92,7 +92,7 @@ struct Evacuation {
             let count = plan.steps.count { $0.to.contains(broker) }
             guard count > 0 else { continue }
             warnings.append(
-                "broker \(broker) is down, and \(Count.of(count, "move")) will wait for it; start it, or name it too"
+                "broker \(broker) is unavailable, and \(Count.of(count, "move")) will wait for it; bring it back, or name it too"
             )
         }
         func racks(_ replicas: [Int32]) -> Int {
