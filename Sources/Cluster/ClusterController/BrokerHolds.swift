@@ -30,6 +30,8 @@ struct BrokerHolds: Sendable {
     private var accusedSince: [Int32: Instant] = [:]
     /// The brokers that have sent this controller a heartbeat.
     private var heard: Set<Int32> = []
+    /// The brokers whose latest verdict ``Verdict/hasOutlastedSession``.
+    var unreachable: Set<Int32> = []
 
     private static let minHoldMs: Int64 = 10_000
     /// A hold doubles up to this time, if it begins within this time after the last one.
@@ -38,7 +40,19 @@ struct BrokerHolds: Sendable {
     var hasReports: Bool { !reports.isEmpty || !accusedSince.isEmpty }
 
     /// The brokers that two witnesses find silent.
-    var accused: some Sequence<Int32> { accusedSince.keys }
+    var accusedByTwo: some Sequence<Int32> { accusedSince.keys }
+
+    /// The unfenced brokers that any broker finds silent.
+    func accused(in image: MetadataImage) -> Set<Int32> {
+        Set(currentReports(in: image).values.flatMap(\.silent))
+            .filter { image.brokers[$0]?.isFenced == false }
+    }
+
+    private func currentReports(in image: MetadataImage) -> [Int32: PeerReport] {
+        reports.filter { witness, entry in
+            image.brokers[witness].map { $0.epoch == entry.epoch && !$0.isFenced } == true
+        }.mapValues(\.report)
+    }
 
     mutating func note(_ heartbeat: Heartbeat) {
         heard.insert(heartbeat.broker)
@@ -50,10 +64,8 @@ struct BrokerHolds: Sendable {
     mutating func takeTestimony(
         in image: MetadataImage, controller: Int32, silent: Set<Int32>, at now: Instant
     ) -> Testimony {
-        let current: [Int32: PeerReport] = reports.filter { witness, entry in
-            image.brokers[witness].map { $0.epoch == entry.epoch && !$0.isFenced } == true
-        }.mapValues(\.report)
-        let testimony: Testimony = .init(current, controller: controller, silent: silent, in: image)
+        let testimony: Testimony = .init(
+            currentReports(in: image), controller: controller, silent: silent, in: image)
         accusedSince = image.brokers.compactMapValues { broker in
             !broker.isFenced && testimony.witnesses(ofSilent: broker.id) >= 2
                 ? accusedSince[broker.id] ?? now : nil

@@ -15,6 +15,13 @@ extension Controller {
             || latestImage.brokers.values.contains { $0.heldOut != nil }
     }
 
+    /// The brokers that any broker finds silent, and that this node therefore asks itself; none unless it decides.
+    package var accusedBrokers: Set<Int32> {
+        guard holds.withLock({ $0.hasReports }), isActive else { return [] }
+        let image: MetadataImage = latestImage
+        return holds.withLock { $0.accused(in: image) }
+    }
+
     /// Begins and ends holds, and takes from the brokers that are silent or slow now what others can do.
     ///
     /// `silent` are the brokers that do not answer this node's probes.
@@ -44,7 +51,8 @@ extension Controller {
                     }
                     if let verdict { verdicts.append((broker.id, verdict)) }
                 }
-                return testimony.silentToController.union(holds.accused)
+                holds.unreachable = Set(verdicts.filter(\.1.hasOutlastedSession).map(\.0))
+                return testimony.silentToController.union(holds.accusedByTwo)
             }
             return verdicts.contains { draft.relieve($0, after: $1, silent: unable) }
         }

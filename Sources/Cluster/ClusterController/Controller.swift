@@ -151,6 +151,7 @@ package final class Controller: Sendable {
             random: state.random)
         draft.disks = state.disks
         draft.failingWriters = state.failingWriters
+        draft.unreachableBrokers = holds.withLock { $0.unreachable }
         let value = body(&draft)
         state.random = draft.random
         guard !draft.records.isEmpty else {
@@ -193,6 +194,8 @@ package struct Draft {
     var random: any RandomNumberGenerator & Sendable
     fileprivate(set) var disks = DiskReports()
     fileprivate(set) var failingWriters: Set<Uuid> = []
+    /// The brokers that have been silent for a session, and are not fenced only because they send heartbeats.
+    fileprivate(set) var unreachableBrokers: Set<Int32> = []
     private(set) var records: [MetadataRecord] = []
     /// The state after the last new diskless partition, so that a request with many topics counts the existing ones once.
     var lastPlacement: DisklessPlacement?

@@ -65,6 +65,16 @@ import Testing
         #expect(world.recordCount == count)
     }
 
+    @Test func `the controller asks a broker that one unfenced broker accuses`() throws {
+        let world = try MemberWorld(brokers: 1...3)
+        try review(world, [2: PeerReport(slow: [3])])
+        #expect(world.controller.accusedBrokers.isEmpty)
+        try review(world, [2: PeerReport(silent: [3])])
+        #expect(world.controller.accusedBrokers == [3])
+        _ = try world.beat(2, wantsFence: true, peers: PeerReport(silent: [3]))
+        #expect(world.controller.accusedBrokers.isEmpty)
+    }
+
     @Test func `two brokers suffice as witnesses when they have stood by it for the timeout`()
         throws
     {

@@ -10,7 +10,8 @@ import Syscalls
 ///
 /// A leader from which this node copies *owes an answer*, and only an answer shows that it serves: a broker that nobody
 /// can reach, or whose event loops hang, still sends its own fetches. Those excuse it for twice the timeout, because a
-/// broker that is merely busy looks the same at first.
+/// broker that is merely busy looks the same at first. An accused broker owes the controller an answer in the same way,
+/// because it may have only one follower, and a verdict takes two witnesses.
 struct PeerSilence: Sendable {
     private struct Peer {
         /// Its registration when the rounds began.
@@ -19,6 +20,8 @@ struct PeerSilence: Sendable {
         var fetchedAt: Instant?
         /// Since when it has owed an answer.
         var owingSince: Instant?
+        /// Whether it has owed that answer only because another node accuses it.
+        var isOnlyAccused: Bool = false
         /// When the next round begins.
         var due: Instant
         var rounds: Int = 0
@@ -61,17 +64,22 @@ struct PeerSilence: Sendable {
     /// When ``beginRounds(in:at:)`` has something to do; nil while no broker is watched.
     var deadline: Instant? { peers.values.lazy.map(\.due).min() }
 
-    /// Notes the leaders from which this node copies now.
+    /// Notes the leaders from which this node copies now, and the brokers that others accuse before this controller.
     ///
     /// A former leader whose answer is overdue still owes it, so a broker that is held out is probed until it answers.
-    mutating func expectAnswers(of leaders: Set<Int32>, at now: Instant) {
-        for id in leaders where peers[id]?.owingSince == nil {
+    /// An accused one owes nothing once the accusation ends, because a separate controller may never be able to call it.
+    mutating func expectAnswers(of leaders: Set<Int32>, accused: Set<Int32>, at now: Instant) {
+        for id in leaders.union(accused) where peers[id]?.owingSince == nil {
             peers[id, default: Peer(due: now.advanced(byMilliseconds: Self.overdueMs))]
                 .owingSince = now
+            peers[id]?.isOnlyAccused = true
         }
-        for (id, peer) in peers
-        where peer.owingSince != nil && peer.rounds == 0 && !leaders.contains(id) {
-            peers[id]?.owingSince = nil
+        for (id, peer) in peers where peer.owingSince != nil {
+            if leaders.contains(id) {
+                peers[id]?.isOnlyAccused = false
+            } else if !accused.contains(id), peer.rounds == 0 || peer.isOnlyAccused {
+                peers[id]?.owingSince = nil
+            }
         }
     }
 
@@ -84,10 +92,12 @@ struct PeerSilence: Sendable {
 
     /// Notes that a node has sent a fetch.
     mutating func note(fetchBy id: Int32, at now: Instant) {
-        let owingSince: Instant? = peers[id]?.owingSince
-        if now.milliseconds(since: owingSince ?? now) < excuseMs { note(answerOf: id, at: now) }
+        guard let owingSince = peers[id]?.owingSince else { return note(answerOf: id, at: now) }
         peers[id]?.fetchedAt = now
-        peers[id]?.owingSince = owingSince
+        guard now.milliseconds(since: owingSince) < excuseMs else { return }
+        peers[id]?.epoch = nil
+        peers[id]?.rounds = 0
+        peers[id]?.due = now.advanced(byMilliseconds: Self.overdueMs)
     }
 
     /// Begins the rounds that are due.

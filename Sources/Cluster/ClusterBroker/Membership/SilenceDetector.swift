@@ -1,3 +1,4 @@
+import ClusterController
 import ClusterMetadata
 import ClusterPeers
 import ClusterRaft
@@ -11,6 +12,7 @@ import Telemetry
 /// ``PeerSilence`` says when to probe. Its rounds run on the thread that takes the answers, so they stand still with it.
 package final class SilenceDetector: Sendable {
     private let peers: Lock<PeerSilence>
+    private let alertedAt: Lock<Instant?> = Lock(nil)
 
     /// Where no broker is held out, clients are still led away from a silent one once it is fenced.
     private static let timeoutWithoutHoldsMs: Int64 = 1000
@@ -47,17 +49,26 @@ package final class SilenceDetector: Sendable {
                     core.member.withholdReports(forSessionFrom: round.now)
                 }
                 let leaders: Set<Int32> = core.fetchers.leaders
-                core.silence.peers.withLock { $0.expectAnswers(of: leaders, at: round.now) }
+                let accused: Set<Int32> = core.controller.accusedBrokers.subtracting([core.nodeID])
+                core.silence.peers.withLock {
+                    $0.expectAnswers(of: leaders, accused: accused, at: round.now)
+                }
                 core.silence.report(on: core, at: round.now)
-                core.silence.keepAlerts(on: core)
+                core.silence.keepAlerts(on: core, at: round.now)
             }
         ]
     }
 
-    /// Names the silent brokers that the cluster still counts on; `strom cluster status` reads their ids in the subjects.
-    private func keepAlerts(on core: BrokerCore) {
-        let silent: [Int32] = silentBrokers.filter { core.image.brokers[$0]?.isFenced == false }
-            .sorted()
+    /// Names the brokers that do not answer and are not fenced; `strom cluster status` reads their ids in the subjects.
+    ///
+    /// Probes miss a firewall that refuses connections, and a link that loses only large packets. So a leader that
+    /// leaves fetches unanswered is named too, although that accuses it of nothing.
+    private func keepAlerts(on core: BrokerCore, at now: Instant) {
+        let last: Instant = alertedAt.withLock { exchange(&$0, with: now) } ?? now
+        // A pause of this node counts for little.
+        let elapsedMs: Int64 = min(now.milliseconds(since: last), 2 * TaskScheduler.maxSleepMs)
+        let silent: [Int32] = silentBrokers.union(core.fetchers.overdueLeaders(afterMs: elapsedMs))
+            .filter { core.image.brokers[$0]?.isFenced == false }.sorted()
         let alerts: [NodeAlert] = silent.map { id in
             NodeAlert(
                 .brokenLink, subject: "\(id)", problem: "this node gets no answer from node \(id)",

@@ -4,7 +4,7 @@ import Configuration
 
 /// Chooses the leaders of diskless partitions, and counts its choices.
 ///
-/// Brokers that leave, are in maintenance, are cordoned or have a full disk lead only if no other can. Among the rest, those in the topic's rack
+/// Brokers that leave, are in maintenance, are cordoned, are unreachable or have a full disk lead only if no other can. Among the rest, those in the topic's rack
 /// come first. Each topic is spread evenly over them, because its partitions have a similar load, and the totals decide
 /// who gets the remainders. A partition that is being handed over counts for its successor.
 struct DisklessPlacement {

@@ -54,7 +54,8 @@ extension Draft {
     var disklessPlacement: DisklessPlacement {
         let cordoned: [Int32] = image.brokers.values.filter(\.isCordoned).map(\.id)
         return DisklessPlacement(
-            image, avoiding: unwritableBrokers.union(image.demotedNodes + cordoned))
+            image,
+            avoiding: unwritableBrokers.union(image.demotedNodes + cordoned + unreachableBrokers))
     }
 
     // MARK: WALs

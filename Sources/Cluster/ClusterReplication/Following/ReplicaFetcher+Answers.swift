@@ -16,6 +16,7 @@ extension ReplicaFetcher: FetchReceiver {
             guard state.request == request, !state.isStopped else { return false }
             state.request = nil
             state.isReading = true
+            if case .success = result { state.unansweredMs = 0 }
             return true
         }
         guard isCurrent else { return }

@@ -41,6 +41,8 @@ final class ReplicaFetcher: Sendable {
         /// Storage for the partitions that get records from a response; it is empty between responses.
         var spareAppended: [Appended] = []
         var failures = 0
+        /// For how long its requests have had no answer, as ``isOverdue(afterMs:)`` has counted it.
+        var unansweredMs: Int64 = 0
         var partitionFailures = FetchFailures()
         /// After a failure nothing is fetched before.
         var pausedUntil: Instant?
@@ -210,6 +212,20 @@ final class ReplicaFetcher: Sendable {
             if isResumed, let end { written.append((key, followed, end)) }
         }
         store(written)
+    }
+
+    /// By so much an answer may be later than `replica.fetch.wait.max.ms`; a busy leader takes less.
+    private static let maxDelayMs: Int64 = 4000
+
+    /// Counts the time since the last call, and returns whether the leader has left the requests unanswered for too long.
+    func isOverdue(afterMs elapsedMs: Int64) -> Bool {
+        let unansweredMs: Int64 = state.withLock { state in
+            let isAsking: Bool =
+                state.request != nil || state.failures > 0 && !state.session.isEmpty
+            state.unansweredMs = isAsking ? state.unansweredMs + elapsedMs : 0
+            return state.unansweredMs
+        }
+        return unansweredMs > Int64(context.settings.fetchWaitMs) + Self.maxDelayMs
     }
 
     /// When a pause ends or the logs are checked; nil if neither is ahead.

@@ -142,6 +142,11 @@ package final class ReplicaFetchers: Sendable {
         return Set(failing.map { $0.leader })
     }
 
+    /// Counts the time since the last call, and returns the leaders that have answered no fetch for some seconds.
+    package func overdueLeaders(afterMs elapsedMs: Int64) -> Set<Int32> {
+        Set(fetchers.filter { $0.isOverdue(afterMs: elapsedMs) }.map(\.leader))
+    }
+
     private var fetchers: [ReplicaFetcher] {
         state.withLock { Array($0.fetchers.values) }
             .sorted { ($0.leader, $0.number) < ($1.leader, $1.number) }

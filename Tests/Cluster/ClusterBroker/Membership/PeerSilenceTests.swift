@@ -37,9 +37,11 @@ import Testing
         }
 
         /// Lets broker 2 fetch twice a second, while this node copies from `leaders`.
-        mutating func passWithFetches(_ time: Int64, following leaders: Set<Int32>) {
+        mutating func passWithFetches(
+            _ time: Int64, following leaders: Set<Int32>, accused: Set<Int32> = []
+        ) {
             for _ in 0..<time / 500 {
-                peers.expectAnswers(of: leaders, at: now)
+                peers.expectAnswers(of: leaders, accused: accused, at: now)
                 pass(500)
                 peers.note(fetchBy: 2, at: now)
             }
@@ -83,6 +85,16 @@ import Testing
         #expect(witness.peers.silent.isEmpty)
     }
 
+    @Test func `an accused broker owes the controller an answer until the accusation ends`() {
+        var witness = Witness()
+        witness.passWithFetches(2500, following: [], accused: [2])
+        #expect(witness.peers.silent.isEmpty)
+        witness.passWithFetches(500, following: [], accused: [2])
+        #expect(witness.peers.silent == [2])
+        witness.passWithFetches(500, following: [])
+        #expect(witness.peers.unanswering.isEmpty)
+    }
+
     @Test func `a broker that was fenced owes no answer`() {
         var witness = Witness()
         witness.passWithFetches(5000, following: [2])
@@ -94,7 +106,7 @@ import Testing
     @Test func `a leader that has never answered is silent too`() {
         var witness = Witness()
         witness.peers = PeerSilence(timeoutMs: 1000)
-        witness.peers.expectAnswers(of: [2], at: witness.now)
+        witness.peers.expectAnswers(of: [2], accused: [], at: witness.now)
         witness.pass(1200)
         #expect(witness.peers.silent == [2])
         #expect(witness.peers.lastFetch(with: 2) == nil)

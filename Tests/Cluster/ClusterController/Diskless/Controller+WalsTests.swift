@@ -66,6 +66,26 @@ import Testing
         #expect(try spread() == 0)
     }
 
+    @Test func `a broker that has been silent for a session leads nothing until it answers`() throws
+    {
+        try world.join(3)
+        try create("t", 3)
+        func review(silent: Set<Int32>, afterMs: Int64) throws {
+            world.milliseconds += afterMs
+            _ = try world.beat(2, peers: PeerReport(silent: silent))
+            _ = try world.controller.reviewHolds(silent: silent, at: world.instant, now: world.now)
+        }
+        try review(silent: [3], afterMs: 0)
+        try review(silent: [3], afterMs: 8999)
+        #expect(try spread() == 0)
+        try review(silent: [3], afterMs: 1)
+        #expect(try spread() == 1)
+        #expect(!world.leaders("t").contains(3))
+        try review(silent: [], afterMs: 1)
+        try create("later", 3)
+        #expect(world.leaders("later").contains(3))
+    }
+
     @Test func `a topic is led in its rack while a broker runs there`() throws {
         try create("t", 2, [("strom.diskless.rack", "b")])
         #expect(world.leaders("t") == [1, 2])

@@ -26,6 +26,18 @@ import Testing
         }
     }
 
+    @Test func `a leader is overdue from some seconds without an answer until it gives one`() throws
+    {
+        let world = CopiedPartition()
+        world.elect(1)
+        world.settle()
+        #expect(world[2].fetchers.overdueLeaders(afterMs: 4000).isEmpty)
+        world.settle([2])
+        #expect(world[2].fetchers.overdueLeaders(afterMs: 1000) == [1])
+        world.settle()
+        #expect(world[2].fetchers.overdueLeaders(afterMs: 1000).isEmpty)
+    }
+
     @Test func `a replica that takes the place of another in the same epoch is copied`() throws {
         let world = CopiedPartition()
         world.elect(1, isr: [1])
