@@ -71,6 +71,27 @@ def test_a_broker_whose_loops_hang_gives_up_what_others_can_lead() -> None:
         until(lambda: state(first, name)[1] == [1, 2, 3], "the return", 90, pause=0.2)
 
 
+def test_the_controller_is_the_second_witness_against_a_broker_with_one_follower() -> None:
+    with FaultyCluster(3, PATIENT, has_separate_controller=True) as cluster:
+        _, follower, lost = cluster.nodes
+        name: str = create([lost, follower])
+        until(lambda: write(lost, name, b"before") >= 0, "the first record")
+        with lost.hanging_loops():
+            await_leader(follower, name, lambda leader: leader == follower.number)
+            assert write(follower, name, b"after") > 0
+
+
+def test_the_status_names_a_leader_that_refuses_the_connections_of_its_follower() -> None:
+    with FaultyCluster(3, PATIENT, has_separate_controller=True) as cluster:
+        _, leader, follower = cluster.nodes
+        cluster.links.refuse(leader.number)
+        name: str = create([leader, follower])
+        await_problems(leader, "node 3 gets no answer from node 2",
+                       f"1 partition with an in-sync replica that cannot reach the leader: {name}:0")
+        cluster.links.accept(leader.number)
+        until(lambda: run(leader, "cluster", "status", "--check", code=0), "no problem", 60, pause=1)
+
+
 def test_the_status_names_a_cut_link_and_a_broker_that_the_controller_does_not_hear() -> None:
     with FaultyCluster(3, PATIENT, has_separate_controller=True) as cluster:
         _, leader, follower = cluster.nodes
@@ -83,6 +104,7 @@ def test_the_status_names_a_cut_link_and_a_broker_that_the_controller_does_not_h
         cluster.links.block_calls((3, 1))
         until(lambda: state(leader, name) == (2, [2]), "the end of the session", 60, pause=0.2)
         assert await_problems(leader, "node 3 runs, but the controller does not hear from it")[3] == "fenced"
+        await_problems(follower, "the node that was asked does not reach the leader, so this status is old")
 
 
 def test_an_idle_cluster_sends_no_probes() -> None:

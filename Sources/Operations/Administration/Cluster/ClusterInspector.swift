@@ -51,7 +51,29 @@ package struct ClusterInspector {
             alerts: probes.alerts, versions: probes.versions)
         if quorum != nil { try addFeatures(to: &overview) }
         if quorum != nil { overview.balance = balance() }
+        if quorum == nil { overview.informedBroker = informedBroker(of: cluster, among: probes) }
         return overview
+    }
+
+    /// A broker that reaches a leader, although the one that has described the cluster does not.
+    ///
+    /// Without a leader each question waits for its timeout, so only a broker with other metadata is asked.
+    private func informedBroker(of cluster: DescribeClusterResponse, among probes: ProbeResults)
+        -> Int32?
+    {
+        func fenced(in cluster: DescribeClusterResponse) -> Set<Int32> {
+            Set(cluster.brokers.filter(\.isFenced).map(\.brokerId))
+        }
+        let request: DescribeQuorumRequest = .init(topics: [
+            .init(topicName: "__cluster_metadata", partitions: [.init()])
+        ])
+        return cluster.brokers.first { broker in
+            guard probes.reached.contains(broker.brokerId),
+                let node = probe(broker.address, in: cluster), let own = node.cluster(),
+                fenced(in: own) != fenced(in: cluster)
+            else { return false }
+            return (try? node.ask(request))?.topics.first?.partitions.first?.errorCode == 0
+        }?.brokerId
     }
 
     /// Whether an overview may leave out topics, because the user may not describe them.

@@ -162,6 +162,14 @@ extension ClusterOverview {
     }
 
     private var missingLeader: ClusterProblem {
+        if let node = nodes.first(where: { $0.id == informedBroker }), let address = node.address {
+            return ClusterProblem(
+                node: nil,
+                sentence:
+                    "the node that was asked does not reach the leader, so this status is old",
+                advice: "Check its network to the voters. Node \(node.id), at \(address), "
+                    + "reaches the leader and has the present status.")
+        }
         let down = nodes.filter(\.isAbsent).map { "\($0.id)" }
         let names = down.joined(separator: ", ")
         let cause =

@@ -42,6 +42,8 @@ package struct ClusterOverview {
     let alerts: [DescribeNodeResponse]
     /// Nil if the balancer is off or does not answer.
     package internal(set) var balance: BalanceReport?
+    /// A broker that reaches the leader, if the one that was asked does not.
+    var informedBroker: Int32?
     /// The features that `strom cluster upgrade` would raise.
     var upgradableFeatures: [String] = []
     /// The brokers that clients can use.
