@@ -149,13 +149,15 @@ package final class PauseWorld: SeededWorld {
     private func awaitWithdrawal(in trial: Trial, durationMs: Int) throws {
         let limitMs: Int = world.activeController === trial.victim ? 4_500 : 2_500
         let mustWithdraw: Bool = withdrawsFrom.map { $0 <= world.stage.now } ?? false
-        try world.pass(min(limitMs, durationMs))
-        guard durationMs >= limitMs else { return }
-        if mustWithdraw {
+        guard durationMs >= limitMs else { return try world.pass(durationMs) }
+        let flushes: Flushes? = mustWithdraw ? Flushes(in: trial, on: world.stage) : nil
+        try world.pass(limitMs)
+        if let flushes {
             let sets: [[Int32]] = trial.states(of: trial.usual).map(\.isr)
             try hold(
                 "PA9", !sets.joined().contains(trial.victim.id),
                 "after \(limitMs) ms the sets of \(trial.usual.name) are \(sets)")
+            try flushes.check(in: world)
             count("withdrawals")
         }
         try registerCopy(of: trial.victim)
