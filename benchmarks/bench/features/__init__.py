@@ -22,7 +22,7 @@ Figures = Iterator[tuple[str, float]]
 SERVED = ("strom.admin.listener=HTTP://127.0.0.1:0", "strom.admin.services=all")
 ONE_LOOP = (*SERVED, "strom.loops=1")
 FORMATS = ("bytes", "avro", "protobuf", "json")
-PAUSE: dict[str, Any] = dict(fault="freeze", victim="broker", producers="all", tls=0, clients=0, rate=200, seconds=12, setting="")
+PAUSE: dict[str, Any] = dict(fault="freeze", victim="broker", producers="all", tls=0, clients=0, partitions=0, rate=200, seconds=12, setting="")
 # The most that a parameter is with --pace check.
 SMALL = {"seconds": 1, "samples": 1, "mebibytes": 16, "segments": 6, "partitions": 8, "topics": 10,
          "groups": 10, "schemas": 10, "stalled": 100, "commits": 1, "keys": 2000, "orders": 2000, "records": 20_000, "objects": 20,
@@ -110,6 +110,7 @@ FEATURES = [
           ("batches", "a broker freezes, and producers flush or commit", dict(producers="batches")),
           ("replicas", "a broker freezes that has topics with one, two and three replicas", dict(producers="replicas")),
           ("tls", "a broker freezes, with TLS", dict(tls=1, producers="quick")),
+          ("partitions", "a broker freezes, in a cluster with many partitions", dict(partitions=3000, producers="quick")),
           ("crowd", "a broker freezes, beside many idle consumers", dict(clients=2000, producers="quick")))),
     feature("queues-memory", "queues:memory", "many share groups", dict(groups=1000, records=3_000_000, batch=100),
             brokers=1, own=False, once=True),

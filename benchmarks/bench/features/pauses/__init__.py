@@ -141,6 +141,8 @@ def measure(run: Any, given: Any) -> Figures:
 
         kinds: list[Kind] = PRODUCERS[given.producers]
         brokers.create("crowd", PARTITIONS, 3)
+        if given.partitions:
+            brokers.create("idle", given.partitions, 3)
         for index, kind in enumerate(kinds):
             brokers.create(topic_of(index), PARTITIONS, kind.replicas)
         producers: dict[Kind, Process] = {
