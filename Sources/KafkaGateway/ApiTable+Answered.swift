@@ -124,6 +124,7 @@ extension ApiTable {
         Row(AlterWal.self, needs: [.clusterAction]),
         Row(Relay.self, needs: [.clusterAction]),
         Row(DescribeClients.self, needs: [.describe(.cluster)]),
+        Row(ControlJobs.self, needs: [.alter(.topic), .clusterAction]),
     ])
 
     /// What other nodes and operators may need before a broker takes part in its cluster.

@@ -269,8 +269,12 @@ extension Broker {
         _ security: PeerSecurity, _ descriptors: DescriptorBudget, _ watch: StepWatch
     ) throws(Failure) -> Node {
         let configuration = startup.configuration
+        Crashes.noteTraps(in: "\(directories.first.path)/\(TableJobs.fileName)")
         return try Node(startup, directories, now: .now(), threads: true) {
             environment throws(Failure) in
+            if startup.isTesting {
+                environment.beforeJobStep = TestingMode.plantedTraps(in: directories.first.path)
+            }
             let advertised: AdvertisedEndpoints = AdvertisedEndpoints(configuration, listeners)
             environment.endpoints = advertised.alone
             environment.nodeEndpoints = advertised.clustered

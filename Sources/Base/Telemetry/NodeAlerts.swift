@@ -66,6 +66,8 @@ package struct NodeAlert: Sendable, Equatable {
         case skippedChanges
         /// A new partition of a rescaling cannot copy its keys.
         case failingRescaling
+        /// A job of a table has crashed twice in a row, and is paused.
+        case pausedJob
         /// The checkpoint of a copied topic is old, or a topic of the other cluster is not copied.
         case staleCopy
         /// The original of a copy is gone, or a mirror cannot copy the position of a group, a setting or a quota.

@@ -35,6 +35,8 @@ package final class BrokerCore: Sendable {
     let patternQueue: WorkQueue
     let storage: NodeStorage
     package let services: [any Service]
+    /// Which jobs of the services may run.
+    package let jobs: TableJobs
     let coordinators: Coordinators
     let fetchers: ReplicaFetchers
     let undecided: Lock<UndecidedPartitions>
@@ -70,6 +72,7 @@ package final class BrokerCore: Sendable {
             name: "strom-filter", .background(threads: 2), execution: resources.execution)
         storage = resources.storage
         services = resources.services
+        jobs = resources.jobs
         coordinators = resources.coordinators
         fetchers = resources.fetchers
         undecided = resources.undecided

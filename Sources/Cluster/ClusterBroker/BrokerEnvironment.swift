@@ -67,6 +67,8 @@ package struct BrokerEnvironment: Sendable {
     package var serviceWork: Execution.Scheduler?
     /// In a simulation: lets other threads run between the steps of publishing an image.
     package var interleave: @Sendable () -> Void = {}
+    /// With `--testing`: runs before each step of a table's job, and may trap.
+    package var beforeJobStep: (@Sendable (TableJob) -> Void)?
     /// Counts the bytes that producers write.
     let produced = ChangeCount()
 

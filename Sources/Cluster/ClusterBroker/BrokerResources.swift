@@ -13,6 +13,7 @@ import Telemetry
 struct BrokerResources {
     let storage: NodeStorage
     let services: [any Service]
+    let jobs: TableJobs
     let memory: MemoryLedger
     let execution: Execution
     let interleave: @Sendable () -> Void
@@ -36,6 +37,7 @@ struct BrokerResources {
         memory = MemoryLedger(configuration, of: environment.memory)
         execution = Execution(threads: threads, scheduler: environment.serviceWork)
         interleave = environment.interleave
+        jobs = TableJobs(environment, node: configuration.nodeID)
         var environment = environment
         environment.journalLimits.ledger = memory
         if environment.path.isEmpty { environment.path = configuration.dataDirectories.first ?? "" }

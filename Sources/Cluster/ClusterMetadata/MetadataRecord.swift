@@ -41,6 +41,7 @@ package enum MetadataRecord: Sendable {
     case removeLakeTable(RemoveLakeTableRecord)
     case wal(WalRecord)
     case removeWal(RemoveWalRecord)
+    case jobTraps(JobTrapsRecord)
 }
 
 extension MetadataRecord {
@@ -83,6 +84,7 @@ extension MetadataRecord {
         case .removeLakeTable(let record): (record, 0)
         case .wal(let record): (record, 0)
         case .removeWal(let record): (record, 0)
+        case .jobTraps(let record): (record, 0)
         }
     }
 
@@ -100,7 +102,7 @@ extension MetadataRecord {
         Decoder(delegationToken), Decoder(removeDelegationToken), Decoder(clearEligibleLeaders),
         Decoder(zooKeeperMigration), Decoder(beginTransaction), Decoder(endTransaction),
         Decoder(abortTransaction), Decoder(noOp), Decoder(lakeTable), Decoder(removeLakeTable),
-        Decoder(wal), Decoder(removeWal), Decoder(unregisterController),
+        Decoder(wal), Decoder(removeWal), Decoder(unregisterController), Decoder(jobTraps),
     ]
 
     /// Writes the record as the value of a log record.

@@ -13,6 +13,11 @@ package struct NodeProbe {
     /// Whether the node runs with `--testing`.
     package var isTesting: Bool { connection.offers(ControlFaultsRequest.self) }
 
+    /// Whether the node answers a kind of request.
+    package func offers<Request: RequestMessage>(_ request: Request.Type) -> Bool {
+        connection.offers(request)
+    }
+
     /// Sends any request.
     package func ask<Request: RequestMessage>(_ request: Request) throws(ClientError)
         -> Request.Response

@@ -60,7 +60,7 @@ extension ApiKey: CustomStringConvertible {
         (.reportLoad, "ReportLoad"), (.describeBalance, "DescribeBalance"),
         (.lookUpKeys, "LookUpKeys"), (.describeDiagnostics, "DescribeDiagnostics"),
         (.describeClients, "DescribeClients"), (.controlFaults, "ControlFaults"),
-        (.controlSwitch, "ControlSwitch"),
+        (.controlSwitch, "ControlSwitch"), (.controlJobs, "ControlJobs"),
     ]
 
     /// The names, by number.
@@ -278,6 +278,7 @@ extension ApiKey {
     package static let describeClients: ApiKey = ApiKey(rawValue: 10_076)
     package static let controlFaults: ApiKey = ApiKey(rawValue: 10_077)
     package static let controlSwitch: ApiKey = ApiKey(rawValue: 10_078)
+    package static let controlJobs: ApiKey = ApiKey(rawValue: 10_079)
     package static let lookUpKeys = ApiKey(rawValue: 10_063)
     package static let describeDiagnostics: ApiKey = ApiKey(rawValue: 10_064)
 }

@@ -1,3 +1,4 @@
+import ClusterBroker
 import Configuration
 import KafkaClient
 import KafkaMessages
@@ -35,6 +36,16 @@ enum TestingMode {
             "log.cleaner.backoff.ms",
         ]
         return timers.contains { given.values[$0] != nil } ? nil : 200
+    }
+
+    /// Returns the check that lets a job trap while the data directory has a file such as `trap.merging.orders`.
+    ///
+    /// A fault of `strom fault` would not do: a broker forgets it at the first crash.
+    static func plantedTraps(in directory: String) -> @Sendable (TableJob) -> Void {
+        { job in
+            let path: String = "\(directory)/trap.\(job.kind.rawValue).\(job.topicName)"
+            precondition(!FileSystem.exists(path), "a test has planted this trap")
+        }
     }
 
     static let alert: NodeAlert = NodeAlert(

@@ -1,4 +1,5 @@
 import Bytes
+import ClusterBroker
 import ClusterMetadata
 import Configuration
 import KafkaProtocol
@@ -41,6 +42,8 @@ struct Derivation: Equatable {
         input = source.definition.mergeInput
         overrides = image.overrides(of: .topic(topic.name))
     }
+
+    var job: TableJob { TableJob(attempt == nil ? .merging : .rescaling, of: topic) }
 
     var partitions: [Partition] {
         (attempt?.children ?? 0..<Int32(topic.allPartitions.count)).compactMap(partition)

@@ -25,7 +25,7 @@ package final class DerivingService: Service {
         /// It has the runner.
         var idle: IdleLinks?
         var links: Set<SourceLink> = []
-        /// The end of the image for which all links were begun; nil once a link has ended, since a later image may need it.
+        /// The end of the image for which all links were begun; nil once a link has ended or was held back, since it may be needed again.
         var followedEnd: Offset?
         /// A number for each topic's connections.
         var numbers: [Uuid: Int] = [:]
@@ -63,8 +63,13 @@ package final class DerivingService: Service {
         _ request: ReadSourceRequest, on broker: BrokerCore,
         _ done: @escaping @Sendable (ReadSourceResponse) -> Void
     ) {
+        let image: MetadataImage = broker.image
+        let job: TableJob? = request.job(in: image)
+        if let job, !broker.jobs.mayRun(job, in: image) {
+            return done(ReadSourceResponse(errorCode: ErrorCode.brokerNotAvailable.rawValue))
+        }
         let waits: ReplicaWaits = idleLinks(on: broker).waits
-        waits.runner.start { done(try await SourceReader(request, waits).answer()) }
+        waits.runner.start(as: job) { done(try await SourceReader(request, waits).answer()) }
     }
 
     /// Answers on the controller, with the offset of the metadata that must be committed first; nil on other nodes.
@@ -98,14 +103,19 @@ package final class DerivingService: Service {
         for name in image.derivedTopics.sorted() {
             guard let derivation = image.topics[name].flatMap({ Derivation($0.id, in: image) })
             else { continue }
+            guard broker.jobs.mayRun(derivation.job, in: image) else {
+                state.withLock { $0.followedEnd = nil }
+                continue
+            }
             let leaders: [Int32] = derivation.partitions(ledBy: broker.nodeID).map(\.source.leader)
             for leader in Set(leaders).sorted() where leader >= 0 {
-                begin(SourceLink(topic: derivation.topic.id, broker: leader), on: broker)
+                let link: SourceLink = SourceLink(topic: derivation.topic.id, broker: leader)
+                begin(link, as: derivation.job, on: broker)
             }
         }
     }
 
-    private func begin(_ link: SourceLink, on broker: BrokerCore) {
+    private func begin(_ link: SourceLink, as job: TableJob, on broker: BrokerCore) {
         let number: Int? = state.withLock { state in
             guard state.links.insert(link).inserted else { return nil }
             state.nextNumber += 1
@@ -114,7 +124,7 @@ package final class DerivingService: Service {
         }
         guard let number else { return }
         let idle: IdleLinks = idleLinks(on: broker)
-        idle.waits.runner.start { [weak self, context] in
+        idle.waits.runner.start(as: job) { [weak self, context] in
             try await SourceFollower(link, connection: number, idle, context).run()
             self?.state.withLock { state in
                 state.followedEnd = nil
@@ -147,4 +157,15 @@ package final class DerivingService: Service {
     }
 
     package func stop() { state.withLock { $0.idle }?.waits.runner.stop(waitingMs: 1000) }
+}
+
+extension ReadSourceRequest {
+    /// Returns the job for which another broker reads; nil if this broker does not know its topic.
+    fileprivate func job(in image: MetadataImage) -> TableJob? {
+        guard let source = image.topics[topicId] else { return nil }
+        guard firstEpoch < 0 else { return TableJob(.rescaling, of: source) }
+        return image.mergedTable(of: source.name).flatMap { image.topics[$0] }.map {
+            TableJob(.merging, of: $0)
+        }
+    }
 }

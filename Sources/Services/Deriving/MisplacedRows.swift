@@ -141,17 +141,23 @@ package final class MisplacedRows: MisplacedRowFinder {
             guard
                 let (next, goal) = searches.withLock({ $0[replica.key].map { ($0.next, $0.goal) } })
             else { return }
+            let image: MetadataImage = broker.image
+            guard let job = image.topics[replica.topicID].map({ TableJob(.audit, of: $0) }),
+                broker.jobs.mayRun(job, in: image)
+            else { return take(next, .failure(.transient("the audit job may not run"))) }
             let start: Offset = replica.status.startOffset
             guard next >= start else {
                 return Self.readLake(next..<start, of: replica, keyFilter, on: broker) {
                     take(next, $0)
                 }
             }
-            take(
-                next,
-                Result { () throws(ReadError) in
-                    try Self.readLog(next..<goal, of: replica, epoch, keyFilter)
-                })
+            broker.jobs.run(job) {
+                take(
+                    next,
+                    Result { () throws(ReadError) in
+                        try Self.readLog(next..<goal, of: replica, epoch, keyFilter)
+                    })
+            }
         }
     }
 

@@ -67,6 +67,7 @@ final class SourceFollower {
 
     func run() async throws {
         while let derivation = Derivation(link.topic, in: runner.broker.image),
+            runner.broker.jobs.mayRun(derivation.job, in: runner.broker.image),
             case let partitions = derivation.partitions(ledBy: runner.broker.nodeID).filter({
                 $0.source.leader == link.broker
             }), !partitions.isEmpty

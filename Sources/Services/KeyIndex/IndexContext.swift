@@ -46,7 +46,7 @@ final class IndexContext: Sendable {
 
     func problem(of subject: String) -> String? { alerts.problem(.failingIndex, subject: subject) }
 
-    /// Returns the topics in which a lookup could fail if this broker led its replicas.
+    /// Returns the topics in which a lookup could fail if this broker led its replicas; no move of leaders mends a paused index.
     func unfinishedTopics(on broker: BrokerCore) -> Set<Uuid> {
         let image: MetadataImage = broker.image
         let topics: [TopicImage] =
@@ -54,6 +54,7 @@ final class IndexContext: Sendable {
             ?? Array(image.topics.all)
         let unfinished: [TopicImage] = topics.filter { topic in
             topic.definition.index != nil
+                && broker.jobs.pause(of: TableJob(.index, of: topic), in: image) == nil
                 && (0..<Int32(topic.partitions.count)).contains {
                     isUnfinished($0, of: topic, on: broker)
                 }

@@ -115,6 +115,7 @@ package final class IndexService: Service {
         of topic: TopicImage, on broker: BrokerCore,
         _ done: @escaping @Sendable ([Int32: WrittenRecords], String?) -> Void
     ) {
+        if let pause = broker.jobs.pauseOfRows(in: topic, broker.image) { return done([:], pause) }
         let input: TopicImage? = broker.image.awaitedInput(of: topic)
         index(on: broker).findWrites(done) { markers, time in
             try await markers.writes(

@@ -260,16 +260,19 @@ package final class DivergenceMonitor: Sendable {
 
     private func begin(_ topic: TopicImage, on broker: BrokerCore, forReader: Bool) {
         let (dial, reader) = state.withLock { ($0.dial, $0.readers[topic.id]) }
-        guard let dial, update(topic.id, { $0.begin(forReader: forReader, now: .now()) }) else {
-            return
-        }
+        let job: TableJob = TableJob(.audit, of: topic)
+        guard let dial, broker.jobs.mayRun(job, in: broker.image),
+            update(topic.id, { $0.begin(forReader: forReader, now: .now()) })
+        else { return }
         queue.add { [self] in
             let result: WatchedTopic.AuditResult?
             do {
                 let client: KafkaClient = dial(broker, reader)
                 client.isAbandoned = { [self] in state.withLock { $0.isStopping } }
-                result = try KeyAuditJob(of: topic, on: broker, workspace).run(
-                    by: client, after: update(topic.id) { $0.keyAudit })
+                result = try broker.jobs.run(job) {
+                    try KeyAuditJob(of: topic, on: broker, workspace).run(
+                        by: client, after: update(topic.id) { $0.keyAudit })
+                }
             } catch {
                 result = nil
                 if !broker.isStopping {

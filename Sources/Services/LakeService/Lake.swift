@@ -84,6 +84,14 @@ final class Lake: Sendable {
     var broker: BrokerCore { runner.broker }
     var now: Instant { runner.now }
 
+    /// Returns why a table's job may not run now; nil if it may.
+    func obstacle(to job: TableJob) -> LakeError? {
+        let image: MetadataImage = broker.image
+        guard !broker.jobs.mayRun(job, in: image) else { return nil }
+        return broker.jobs.pause(of: job, in: image).map(LakeError.permanent)
+            ?? .transient("broker \(broker.nodeID) has just crashed in the work on this table")
+    }
+
     /// Ends the tasks; the next round repeats what they were doing.
     func stop() {
         // A call to the store may hang, and a service has only a second or two to stop.
@@ -196,12 +204,18 @@ final class Lake: Sendable {
 
     /// Answers the request of a broker, on any thread; `listOffsets` is answered at once.
     func answerAsLeader(_ request: AskLakeRequest, _ done: @escaping Reply) {
-        switch LakeOperation(rawValue: request.question) {
+        let operation: LakeOperation? = LakeOperation(rawValue: request.question)
+        let job: TableJob? = broker.image.topics[request.topicId].map { TableJob(.lake, of: $0) }
+        // The status of a paused table needs its offsets.
+        if operation != .listOffsets, let fault = job.flatMap(obstacle) {
+            return done(AskLakeResponse(fault))
+        }
+        switch operation {
         case .write, .upsert:
-            runner.startHere { [self] in done(try await WriteJob.run(request, in: self)) }
+            runner.startHere(as: job) { [self] in done(try await WriteJob.run(request, in: self)) }
         case .offsets, .values, .keys, .sample:
             let start = now
-            runner.start { [self] in
+            runner.start(as: job) { [self] in
                 done(try await OffsetListing(request, in: self).run(since: start))
             }
         default:

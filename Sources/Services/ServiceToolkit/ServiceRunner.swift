@@ -25,6 +25,8 @@ package final class ServiceRunner: Sendable {
         var runningSteps = 0
     }
 
+    /// The steps that end a task run when the broker may be gone, so the runner keeps this itself.
+    let jobs: TableJobs
     private weak let owner: BrokerCore?
     private let clock: @Sendable () -> Instant
     private let queue: WorkQueue
@@ -36,6 +38,7 @@ package final class ServiceRunner: Sendable {
     /// With `stopsEarly` it begins no step once the broker is stopping, even if the broker still serves requests.
     package init(on broker: BrokerCore, queue: WorkQueue, stopsEarly: Bool = false) {
         owner = broker
+        jobs = broker.jobs
         clock = broker.clock
         self.queue = queue
         self.stopsEarly = stopsEarly
@@ -88,16 +91,18 @@ package final class ServiceRunner: Sendable {
         }
     }
 
-    /// Starts a task on the queue.
-    package func start(_ body: @escaping Body) { run { [self] in startHere(body) } }
+    /// Starts a task on the queue; a trap in any of its steps counts against the `job`.
+    package func start(as job: TableJob? = nil, _ body: @escaping Body) {
+        run { [self] in startHere(as: job, body) }
+    }
 
     /// Starts a task whose first step runs at once on the calling thread, so that step must not block.
-    package func startHere(_ body: @escaping Body) {
+    package func startHere(as job: TableJob? = nil, _ body: @escaping Body) {
         guard let owner else { return }
         let task = state.withLock { state -> ServiceTask? in
             guard !state.isStopped else { return nil }
             state.lastID += 1
-            let task = ServiceTask(id: state.lastID, of: self)
+            let task = ServiceTask(id: state.lastID, as: job, of: self)
             state.tasks[task.id] = task
             return task
         }

@@ -1,3 +1,4 @@
+import ClusterBroker
 import Syscalls
 
 /// One async function of a service, and the executor on which Swift runs it.
@@ -20,13 +21,15 @@ final class ServiceTask: TaskExecutor {
     }
 
     let id: Int
+    private let tableJob: TableJob?
     private let runner: ServiceRunner
     private let state = Lock(State())
 
     private static let local = TaskLocal<ServiceTask?>(wrappedValue: nil)
 
-    init(id: Int, of runner: ServiceRunner) {
+    init(id: Int, as tableJob: TableJob?, of runner: ServiceRunner) {
         self.id = id
+        self.tableJob = tableJob
         self.runner = runner
     }
 
@@ -103,8 +106,10 @@ final class ServiceTask: TaskExecutor {
     }
 
     private func runJobs() {
-        while let job = state.withLock({ $0.job.take() }) {
-            unsafe job.runSynchronously(on: asUnownedTaskExecutor())
+        runner.jobs.run(tableJob) {
+            while let job = state.withLock({ $0.job.take() }) {
+                unsafe job.runSynchronously(on: asUnownedTaskExecutor())
+            }
         }
         let (hasEnded, isCancelled, isWoken) = state.withLock { state in
             precondition(

@@ -3,6 +3,9 @@
 #include "CShims.h"
 
 #include <dlfcn.h>
+#include <fcntl.h>
+#include <inttypes.h>
+#include <limits.h>
 #include <link.h>
 #include <pthread.h>
 #include <signal.h>
@@ -30,6 +33,10 @@ static bool is_json;
 static pthread_key_t second_stack;
 /// Swift's runtime and the sanitizers may have handlers too. They get the signal after the report.
 static struct sigaction former[NSIG];
+/// The handler runs on the thread that has crashed, so it finds that thread's job here.
+static _Thread_local shims_job job;
+/// Empty while traps are not noted.
+static char notes_path[PATH_MAX];
 
 // MARK: The line
 
@@ -127,6 +134,13 @@ static void write_report(int number, const siginfo_t *details) {
     prctl(PR_GET_NAME, thread);
     add_field("thread");
     add_name(thread);
+    if (job.name[0]) {
+        add_field("job");
+        add_name(job.name);
+        // The name of a topic needs no quoting, and must not be cut.
+        add_field("topic");
+        add("%s", job.topic);
+    }
     add_field("version");
     add_name(version);
     add_field("build");
@@ -135,6 +149,25 @@ static void write_report(int number, const siginfo_t *details) {
     int count = 0;
     _Unwind_Backtrace(add_frame, &count);
     write_line();
+}
+
+/// Notes a trap in a job for the next start. The page cache outlives the process, so the file needs no sync.
+static void write_note(const siginfo_t *details) {
+    // The kernel sends the signal for a faulty instruction, and the process itself that of abort(3).
+    bool is_trap = details->si_code > 0 || details->si_pid == getpid();
+    if (!is_trap || !job.name[0] || !notes_path[0])
+        return;
+    struct timespec now;
+    clock_gettime(CLOCK_REALTIME, &now);
+    char note[128];
+    snprintf(note, sizeof note, "%" PRId64 " %s %s %" PRIx64 " %" PRIx64 "\n",
+             (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000, version, job.name, job.topic_id[0], job.topic_id[1]);
+    int file = open(notes_path, O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC, 0644);
+    if (file < 0)
+        return;
+    ssize_t written = write(file, note, strlen(note));
+    (void)written;
+    close(file);
 }
 
 static void take_crash(int number, siginfo_t *details, void *context) {
@@ -146,6 +179,8 @@ static void take_crash(int number, siginfo_t *details, void *context) {
         // The process must end also if nobody reads standard error.
         signal(SIGALRM, SIG_DFL);
         alarm(REPORT_SECONDS);
+        // The note comes first, because the walk of a damaged stack may crash.
+        write_note(details);
         write_report(number, details);
         alarm(0);
     } else if (first_thread == gettid()) {
@@ -193,3 +228,17 @@ void shims_report_crashes(const char *program_version) {
 }
 
 void shims_report_crashes_as_json(void) { is_json = true; }
+
+// MARK: Jobs
+
+shims_job shims_begin_job(const char *name, const char *topic, uint64_t id_high, uint64_t id_low) {
+    shims_job outer = job;
+    job = (shims_job){.topic_id = {id_high, id_low}};
+    memcpy(job.name, name, strnlen(name, sizeof job.name - 1));
+    memcpy(job.topic, topic, strnlen(topic, sizeof job.topic - 1));
+    return outer;
+}
+
+void shims_end_job(shims_job outer) { job = outer; }
+
+void shims_note_traps(const char *path) { snprintf(notes_path, sizeof notes_path, "%s", path); }

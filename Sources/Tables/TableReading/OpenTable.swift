@@ -104,6 +104,11 @@ final class OpenTable {
         source.columns.recount(topic.id)
     }
 
+    /// Refuses to give rows that a paused job no longer keeps current.
+    func requireCurrentRows() throws {
+        if let pause = source.pauseOfRows { throw TableReadError(.unavailable, pause) }
+    }
+
     /// Refuses to go on with another topic of the same name.
     func require(id: Uuid?) throws {
         guard id != topic.id else { return }

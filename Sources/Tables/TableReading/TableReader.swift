@@ -40,7 +40,8 @@ package struct TableReader {
 
     /// Returns one page of a partition's records, of its changes, or of the rows that were current at an offset.
     package func read(_ request: PageRequest) throws -> PartitionPage {
-        try PartitionRows(table, request).page()
+        try table.requireCurrentRows()
+        return try PartitionRows(table, request).page()
     }
 
     /// Shows all current rows of a table; `open` gives a reader for each page, whose query must ask for JSON.
@@ -71,7 +72,8 @@ package struct TableReader {
     ///
     /// `open` gives a reader for each page, whose query must ask for places.
     package static func findRows(in open: @escaping () throws -> TableReader) throws -> FoundRows? {
-        try RowSearch { try open().table }.rows()
+        try open().table.requireCurrentRows()
+        return try RowSearch { try open().table }.rows()
     }
 
     /// Counts the rows of an open transaction from its first offsets on, and throws if one does not meet that query.

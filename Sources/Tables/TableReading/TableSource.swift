@@ -33,6 +33,8 @@ package protocol TableSource: AnyObject {
     var wallTime: Timestamp { get }
     /// For a merged table, the topic to which its producers write.
     var inputName: String? { get }
+    /// Why the rows of a merged table may be stale; nil unless a job that keeps them current is paused.
+    var pauseOfRows: String? { get }
     /// The listeners at which a writer can bootstrap, as a table's description shows them.
     var listeners: [JSON] { get }
 

@@ -96,7 +96,7 @@ import Testing
         #expect(
             world.broker.image.features == [
                 "metadata.version": 30, "transaction.version": 2,
-                "eligible.leader.replicas.version": 1, "strom.cluster.version": 5,
+                "eligible.leader.replicas.version": 1, "strom.cluster.version": 6,
                 "share.version": 1, "streams.version": 1,
             ])
     }
@@ -108,7 +108,7 @@ import Testing
         #expect(
             try finalizedByStart(in: older(brokers: [1])) == [
                 "metadata.version": 30, "group.version": 1, "transaction.version": 2,
-                "eligible.leader.replicas.version": 1, "strom.cluster.version": 5,
+                "eligible.leader.replicas.version": 1, "strom.cluster.version": 6,
                 "share.version": 1, "streams.version": 1,
             ])
         #expect(try finalizedByStart(in: older(brokers: [1, 2])) == [:])
@@ -117,10 +117,10 @@ import Testing
     @Test func `a broker alone goes on from level 1 of its last incarnation`() throws {
         var image = older(brokers: [1])
         image.apply(.featureLevel(FeatureLevelRecord(name: "strom.cluster.version", level: 1)))
-        #expect(try finalizedByStart(in: image)["strom.cluster.version"] == 5)
+        #expect(try finalizedByStart(in: image)["strom.cluster.version"] == 6)
     }
 
-    @Test(arguments: [4, 5] as [Int16])
+    @Test(arguments: [4, 5, 6] as [Int16])
     func `a migration ends at the highest level that all nodes have`(highest: Int16) throws {
         var image = older(brokers: [])
         let broker = BrokerImage(
@@ -225,7 +225,7 @@ import Testing
         var image = MetadataImage(clusterID: "")
         for record in quorum.records.withLock({ $0 }) { image.apply(record) }
         #expect(image.features["metadata.version"] == 25)
-        #expect(image.clusterVersion == (upgrades ? 5 : 0))
+        #expect(image.clusterVersion == (upgrades ? 6 : 0))
     }
 
     @Test func `an older controller that has left does not keep the cluster from a level`() throws {

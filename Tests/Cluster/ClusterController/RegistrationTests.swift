@@ -97,7 +97,7 @@ import Testing
         let groups = SupportedFeature(name: "group.version", versions: 0...1)
         let transactions = SupportedFeature(name: "transaction.version", versions: 0...2)
         let eligible = SupportedFeature(name: SupportedFeature.eligibleLeaders, versions: 0...1)
-        let own = SupportedFeature(name: SupportedFeature.clusterVersion, versions: 0...5)
+        let own = SupportedFeature(name: SupportedFeature.clusterVersion, versions: 0...6)
         let newer = ["share.version", "streams.version"].map {
             SupportedFeature(name: $0, versions: 0...1)
         }

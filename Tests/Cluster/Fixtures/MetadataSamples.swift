@@ -147,6 +147,10 @@ extension MetadataSample {
             $0.lastEpochs = [3]
             $0.epochEnds = "0:2 3:5"
         },
+        MetadataSample(JobTrapsRecord.self) {
+            $0.topicId = topicID
+            $0.traps = [.init(job: "merging", version: "0.7.0", nodeId: 2, timeMs: 1000)]
+        },
         MetadataSample(WalRecord.self) {
             $0.walId = accessID
             $0.brokerId = 2

@@ -255,7 +255,7 @@ extension AccessSample {
         AccessSample(AlterLakeTable.self), AccessSample(AskLake.self) { $0.table = "t" },
         AccessSample(DescribeTable.self) { $0.topic = "t" }, AccessSample(AlterWal.self),
         AccessSample(Relay.self), AccessSample(LookUpKeys.self) { $0.topic = "t" },
-        AccessSample(ControlSwitch.self),
+        AccessSample(ControlSwitch.self), AccessSample(ControlJobs.self) { $0.resumedTopic = "t" },
         AccessSample(ReadSource.self), AccessSample(ControlTable.self) { $0.topic = "t" },
         AccessSample(AlterUserScramCredentials.self) { request in
             request.deletions = [.init()]

@@ -23,7 +23,7 @@ extension ApiWorld {
             request.listeners = [listener]
             let versions = [
                 "metadata.version": 30, "group.version": 1, "transaction.version": 2,
-                "eligible.leader.replicas.version": 1, "strom.cluster.version": 5,
+                "eligible.leader.replicas.version": 1, "strom.cluster.version": 6,
                 "share.version": 1, "streams.version": 1,
             ]
             request.features = versions.sorted { $0.key < $1.key }.map { name, level in

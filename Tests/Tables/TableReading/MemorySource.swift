@@ -29,6 +29,7 @@ final class MemorySource: TableSource, TableCaller {
     let scans: ScanCache
     let (user, mayWait, isAbandoned) = ("user", true, false)
     let (comparisonBytes, wallTime) = (1 << 20, Timestamp(rawValue: 0))
+    let pauseOfRows: String? = nil
     let (inputName, listeners): (String?, [JSON]) = (nil, [])
     var masks: [[String]] = []
     var modes = ColumnModes(key: .bytes, value: .bytes)

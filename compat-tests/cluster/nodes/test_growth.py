@@ -44,7 +44,7 @@ def test_removed_voter_has_a_successor(cluster_of) -> None:
 
 
 def test_level_held_back() -> None:
-    """A cluster begins at the level of the last release if a setting says so. A command raises it, and none lowers it."""
+    """A cluster begins at the lowest level if a setting says so. A command raises it, and none lowers it."""
 
     def level(node: Node) -> int:
         return next(each["level"] for each in strom(node, "cluster", "features") if each["feature"] == FEATURE)
@@ -52,8 +52,8 @@ def test_level_held_back() -> None:
     with Cluster.joined(2, ["strom.feature.upgrade.enable=false"]) as cluster:
         second = cluster.nodes[1]
         assert level(second) == 4
-        assert strom(second, "cluster", "upgrade")["features"] == [{"feature": FEATURE, "from": 4, "to": 5}]
-        until(lambda: level(second) == 5, "the second broker knows the new level")
+        assert strom(second, "cluster", "upgrade")["features"] == [{"feature": FEATURE, "from": 4, "to": 6}]
+        until(lambda: level(second) == 6, "the second broker knows the new level")
         lower = [binary(), "cluster", "downgrade", "--feature", f"{FEATURE}=4", "--unsafe", "-b", second.bootstrap]
         told = subprocess.run(lower, capture_output=True, text=True, check=False)
         assert told.returncode == 1 and "could not read" in told.stderr, told

@@ -69,6 +69,6 @@ def test_either_way_works_for_a_cluster_below_the_level_of_its_release(stops_all
                 node.program = None
                 node.restart()
         until(lambda: strom(cluster, "cluster", "upgrade"), "the upgrade", 60, 0.2)
-        await_level(5)
+        await_level(6)
         strom(cluster, "produce", "sums", "-K", "|", text='a|{"n":2}\n')
         until(lambda: strom(cluster, "get", "sums", "a") == '{"n":3}\n', "the sum", 60, 0.2)

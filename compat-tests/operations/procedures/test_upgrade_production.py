@@ -95,7 +95,7 @@ def test_a_cluster_with_the_settings_for_production_upgrades_node_by_node(tmp_pa
                 node.restart()
                 assert "orders" in cluster.metrics(node)
             await_writes()
-            assert "strom.cluster.version  4     5" in cluster.do("cluster upgrade")
+            assert "strom.cluster.version  4     6" in cluster.do("cluster upgrade")
             await_writes()
         finally:
             ended.set()

@@ -122,7 +122,7 @@ def test_directory_of_4_4():
         broker.settings.append(KEEP_ALL)
         broker.start()
         strom(broker, "cluster", "upgrade")
-        assert levels(broker).items() >= {"metadata.version": 33, "share.version": 2, "strom.cluster.version": 5}.items()
+        assert levels(broker).items() >= {"metadata.version": 33, "share.version": 2, "strom.cluster.version": 6}.items()
         acls = json.loads(strom(broker, "acl", "list", "--json"))
         assert {acl["host"]: "warning" in acl for acl in acls} == {"10.1.0.0/16": True, "10.2.0.0/16": False}
 

@@ -134,14 +134,14 @@ package struct SupportedFeature: Sendable, Hashable {
 
     /// Above level 0 nodes use records and requests of Strom's own; level 4 is that of version 0.5.0.
     ///
-    /// Level 5 has created tables, and the rules that keep their rows right.
+    /// Level 5 has created tables, and the rules that keep their rows right. Level 6 counts the traps of tables' jobs.
     package static let clusterVersion = "strom.cluster.version"
     /// The levels of ``clusterVersion`` that the controller replaces by ``oldestClusterVersion``.
     package static let retiredClusterVersions: Range<Int16> = 1..<oldestClusterVersion
     /// The lowest level of ``clusterVersion`` above 0 at which this build works.
     package static let oldestClusterVersion: Int16 = 4
     /// The highest level of ``clusterVersion`` that this build knows.
-    package static let newestClusterVersion: Int16 = 5
+    package static let newestClusterVersion: Int16 = 6
 
     /// At level 1 every leader validates the schemas of records; an older one would ignore the settings.
     ///

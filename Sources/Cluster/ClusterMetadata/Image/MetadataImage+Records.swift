@@ -46,6 +46,9 @@ extension MetadataImage {
         }
         for table in lakeTables.all { try body(.lakeTable(LakeTableRecord(table))) }
         for wal in sortedWals { try body(wal.record) }
+        for (topic, traps) in jobTraps.sorted(by: { $0.key < $1.key }) {
+            try body(.jobTraps(JobTrapsRecord(traps, of: topic)))
+        }
         for record in kept.sorted { try body(record) }
     }
 }

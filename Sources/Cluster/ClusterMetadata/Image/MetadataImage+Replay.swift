@@ -89,9 +89,11 @@ extension MetadataImage {
             .zooKeeperMigration:
             kept.note(record)
         case .lakeTable(let record): lakeTables.set(record.tableId, to: LakeTable(record))
-        case .removeLakeTable(let record): lakeTables.set(record.tableId, to: nil)
+        case .removeLakeTable(let record): removeLakeTable(record.tableId)
         case .wal(let record): wals[record.walId] = WalImage(record)
         case .removeWal(let record): wals[record.walId] = nil
+        case .jobTraps(let record):
+            jobTraps[record.topicId] = record.traps.isEmpty ? nil : [JobTrap](record)
         case .noOp, .beginTransaction, .endTransaction, .abortTransaction: break
         }
         return .nothing
@@ -178,7 +180,15 @@ extension MetadataImage {
     private mutating func removeTopic(_ id: Uuid) -> MetadataChange {
         guard let topic = topics.remove(id) else { return .nothing }
         set([:], for: .topic(topic.name))
+        jobTraps[id] = nil
         return .topicRemoved(topic)
+    }
+
+    private mutating func removeLakeTable(_ id: Uuid) {
+        if let table = lakeTables[id], topics[table.topicID] == nil {
+            jobTraps[table.topicID] = nil
+        }
+        lakeTables.set(id, to: nil)
     }
 
     private mutating func set(_ record: ConfigRecord) -> MetadataChange {

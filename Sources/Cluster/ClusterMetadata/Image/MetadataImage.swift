@@ -45,6 +45,8 @@ package struct MetadataImage: Sendable {
     package internal(set) var lakeTables = LakeTables()
     /// The write-ahead logs of diskless topics, by id.
     package internal(set) var wals: [Uuid: WalImage] = [:]
+    /// The last traps in the jobs of tables, by the ids of their topics.
+    package internal(set) var jobTraps: [Uuid: [JobTrap]] = [:]
     /// The finalized level of each feature.
     package internal(set) var features: [String: Int16] = [:]
     /// The mark of the cluster's founding; nil without ``SupportedFeature/clusterVersion``.

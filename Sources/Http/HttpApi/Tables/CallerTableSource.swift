@@ -38,6 +38,7 @@ class CallerTableSource: TableSource {
     var caller: any TableCaller { call }
     var wallTime: Timestamp { call.broker.wallTime }
     var inputName: String? { call.broker.image.input(of: topic.name)?.name }
+    var pauseOfRows: String? { call.broker.jobs.pauseOfRows(in: topic, call.broker.image) }
     var columns: ColumnsCache { call.columns }
     var plans: PlanPool { keyed.plans }
     var scans: ScanCache { keyed.workspace.scans }

@@ -11,8 +11,12 @@ import ServiceMessages
 struct TopicResume: ParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
         commandName: "resume",
-        abstract: "Let a merged table go on, and acknowledge the changes that it has skipped.",
+        abstract: "Resume the paused jobs of a table, or let a merged table go on.",
         discussion: """
+            A job of a table, such as its merging, index or lake, is paused when it
+            has crashed twice in a row. If the topic has such jobs, this command
+            resumes them, and does nothing else.
+
             A partition of a merged table stops when its input loses records, as in an
             unclean election. This command accepts the loss. The table keeps the changes
             that it has merged, and never gets the others.
@@ -26,7 +30,7 @@ struct TopicResume: ParsableCommand {
               strom topic resume profiles --skip
             """)
 
-    @Argument(help: "The merged table.")
+    @Argument(help: "The table.")
     var topic: String
 
     @Flag(help: "Skip the change before which each partition has stopped.")
@@ -39,9 +43,21 @@ struct TopicResume: ParsableCommand {
     func run() throws {
         try options.announceCluster()
         let client: KafkaClient = try options.client()
+        do throws(ClientError) {
+            try client.require(.alter, onTopics: [topic])
+        } catch {
+            // The lake table of a deleted topic still has a job.
+            guard case .noSuchTopic = error else { throw error }
+        }
+        let jobs: [String] = try client.resumeJobs(of: topic, onlyValidating: dryRun.isOn)
+        // Whoever resumes a job has not chosen to accept a loss.
+        guard jobs.isEmpty else {
+            let noun: String = jobs.count == 1 ? "job" : "jobs"
+            return try print(
+                "\(jobs.joined(separator: ", ")) \(noun) \(dryRun.words("resumed"))", jobs: jobs)
+        }
         let wait: Wait = client.wait()
         let before: ControlTableResponse = try client.control(.describe, topic: topic)
-        try client.require(.alter, onTopics: [topic])
         var stopped: [Int32] = before.partitions.filter(\.isStopped).map(\.index)
         let skippedCount: Int64 = skip ? 0 : before.skippedCount
         if skippedCount > 0, !dryRun.isOn { _ = try client.control(.acknowledge, topic: topic) }
@@ -57,19 +73,23 @@ struct TopicResume: ParsableCommand {
                 for: "the leader of partition \(first.index)",
                 advice: "`\(commandLine("topic describe", topic))` shows it.")
         }
-        guard !options.json else {
-            return try Output.print(
-                .object([
-                    ("topic", .string(topic)), ("resumed", .array(stopped.map { JSON($0) })),
-                    ("acknowledged", .int(skippedCount)),
-                ]))
-        }
         let acknowledged: String =
             skippedCount > 0
             ? ", \(Count.of(Int(skippedCount), "skipped change")) \(dryRun.words("acknowledged"))"
             : ""
-        try Output.print([
-            "\(topic): \(Count.of(stopped.count, "partition")) \(dryRun.words("resumed"))\(acknowledged)"
-        ])
+        try print(
+            "\(Count.of(stopped.count, "partition")) \(dryRun.words("resumed"))\(acknowledged)",
+            partitions: stopped, skippedCount: skippedCount)
+    }
+
+    private func print(
+        _ summary: String, jobs: [String] = [], partitions: [Int32] = [], skippedCount: Int64 = 0
+    ) throws {
+        guard options.json else { return try Output.print(["\(topic): \(summary)"]) }
+        try Output.print(
+            .object([
+                ("topic", .string(topic)), ("resumed", .array(partitions.map { JSON($0) })),
+                ("acknowledged", .int(skippedCount)), ("jobs", .array(jobs.map(JSON.string))),
+            ]))
     }
 }

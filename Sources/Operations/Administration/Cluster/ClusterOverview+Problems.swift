@@ -20,7 +20,8 @@ extension ClusterOverview {
         case .alertsOfNodes: alerts.flatMap(\.problems).filter { $0.node != nil }
         case .brokenLinks: links.problems
         case .runningNodes: nodes.filter { !$0.isAbsent }.compactMap { problem(of: $0, options) }
-        case .alertsOfPartitions: alerts.flatMap(\.problems).filter { $0.node == nil }
+        case .alertsOfPartitions:
+            Self.distinct(alerts.flatMap(\.problems).filter { $0.node == nil })
         case .stalledPartitions:
             outage(
                 of: stalledPartitions, "with an in-sync replica that cannot reach the leader",
@@ -61,9 +62,12 @@ extension ClusterOverview {
         }
     }
 
-    private var risks: [ClusterProblem] {
+    private var risks: [ClusterProblem] { Self.distinct(alerts.flatMap(\.risks)) }
+
+    /// Shows once what several nodes report, such as a paused job.
+    private static func distinct(_ problems: [ClusterProblem]) -> [ClusterProblem] {
         var seen: Set<String> = []
-        return alerts.flatMap(\.risks).filter { seen.insert($0.sentence).inserted }
+        return problems.filter { seen.insert($0.sentence).inserted }
     }
 
     /// A broker that is held out is a problem only while partitions lack it, and no other problem says why.
@@ -120,9 +124,7 @@ extension ClusterOverview {
         let gains = [
             (
                 name: SupportedFeature.clusterVersion,
-                text:
-                    "With it, created tables check their records, keep the columns that a load lacks, "
-                    + "and refuse a key in the wrong partition. "
+                text: "Until then, some safeguards of this version are off. "
             ),
             (name: SupportedFeature.shareVersion, text: "Share groups can read topics as queues. "),
         ].filter { upgradableFeatures.contains($0.name) }

@@ -47,11 +47,13 @@ extension DescribeNodeResponse {
             // The controller reports the elections of all partitions, and is not their cause.
             let isOwn = kind.name != NodeAlert.Kind.awaitedElection.rawValue
             return alerts.enumerated().map { index, alert in
-                guard kind.name != NodeAlert.Kind.closedCluster.rawValue else {
-                    return ClusterProblem(
-                        node: nil, sentence: alert.problem, advice: alert.advice, kind: kind.name)
-                }
                 let rest = index == alerts.count - 1 && more > 0 ? " (and \(more) more)" : ""
+                guard ![.closedCluster, .pausedJob].contains(NodeAlert.Kind(rawValue: kind.name))
+                else {
+                    return ClusterProblem(
+                        node: nil, sentence: alert.problem + rest, advice: alert.advice,
+                        kind: kind.name)
+                }
                 let subject = isOwn ? "node \(nodeId)" : "partition \(alert.subject)"
                 return ClusterProblem(
                     node: isOwn ? nodeId : nil, sentence: "\(subject): \(alert.problem)\(rest)",

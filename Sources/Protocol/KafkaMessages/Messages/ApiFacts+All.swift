@@ -115,5 +115,6 @@ extension ApiFacts {
         ApiFacts(key: 10076, name: "DescribeClients", versions: 0...0, advertised: 0...0, flexibleFrom: 0, listeners: [.broker]),
         ApiFacts(key: 10077, name: "ControlFaults", versions: 0...0, advertised: 0...0, flexibleFrom: 0, listeners: [.broker, .controller]),
         ApiFacts(key: 10078, name: "ControlSwitch", versions: 0...0, advertised: 0...0, flexibleFrom: 0, listeners: [.broker, .controller]),
+        ApiFacts(key: 10079, name: "ControlJobs", versions: 0...0, advertised: 0...0, flexibleFrom: 0, listeners: [.broker, .controller]),
     ]
 }

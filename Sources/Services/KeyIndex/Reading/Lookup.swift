@@ -70,7 +70,19 @@ struct Lookup {
         (needsRegistry, blocked) = (false, nil)
         defer { response = LookUpKeysResponse() }
         do throws(Stop) {
-            try read(view, context, on: broker, mayBlock: mayBlock)
+            let image: MetadataImage = broker.image
+            guard let topic = image.topics[request.topic] else {
+                throw .refused(.unknownTopicOrPartition, "it does not exist")
+            }
+            let job: TableJob = TableJob(.index, of: topic)
+            if let pause = broker.jobs.pause(of: job, in: image)
+                ?? broker.jobs.pauseOfRows(in: topic, image)
+            {
+                throw .refused(.kafkaStorageError, pause)
+            }
+            try broker.jobs.run(job) { () throws(Stop) in
+                try read(topic, view, context, on: broker, mayBlock: mayBlock)
+            }
             guard context?.store.view.generation == view.generation else { throw .later }
             context?.count(.lookups, Int64(response.answeredKeys))
             return response
@@ -104,12 +116,9 @@ struct Lookup {
     }
 
     private mutating func read(
-        _ view: IndexStore.View, _ context: IndexContext?, on broker: BrokerCore, mayBlock: Bool
+        _ topic: TopicImage, _ view: IndexStore.View, _ context: IndexContext?,
+        on broker: BrokerCore, mayBlock: Bool
     ) throws(Stop) {
-        let image = broker.image
-        guard let topic = image.topics[request.topic] else {
-            throw .refused(.unknownTopicOrPartition, "it does not exist")
-        }
         try check(partitionCount: topic.partitions.count)
         guard let index = topic.definition.index else {
             throw .refused(.invalidConfig, "it has no index")

@@ -50,6 +50,9 @@ final class MarkerWait: Sendable {
         guard request.seesAllWrites, let input = runner.broker.image.awaitedInput(of: topic) else {
             return try await waitForMarkers(in: request.partitions, of: topic, during: time)
         }
+        if let pause = runner.broker.jobs.pauseOfRows(in: topic, runner.broker.image) {
+            throw Late(reason: pause)
+        }
         let changes: [Int32: WrittenRecords] = try await writes(
             atLeadersOf: request.partitions, of: input, during: time)
         let isMerged: Bool = try await runner.wait(during: time) {

@@ -78,15 +78,27 @@ final class Indexer {
                 }
             }
             func visit(_ name: String, isAwaited: Bool) throws(KeyValueStoreError) {
-                let hasMore: Bool? = try topics[name]?.proceed(
-                    isAwaited: isAwaited,
-                    isHurried: {
-                        !awaited.isEmpty || lookupWaits()
-                            || broker.clock().milliseconds(since: now) > Self.maxGrowthMs
-                    },
-                    on: broker, wake: wake)
-                if hasMore == true { wantsPass = true }
-                context.agenda.note(isSettled: topics[name]?.isSettled ?? true, name)
+                guard let topic = topics[name] else {
+                    return context.agenda.note(isSettled: true, name)
+                }
+                let image: MetadataImage = broker.image
+                guard broker.jobs.mayRun(topic.job, in: image) else {
+                    // As an index that fails, a paused one does not hold compaction back.
+                    if broker.jobs.pause(of: topic.job, in: image) != nil { topic.end(on: broker) }
+                    return context.agenda.note(isSettled: false, name)
+                }
+                let hasMore: Bool = try broker.jobs.run(topic.job) {
+                    () throws(KeyValueStoreError) -> Bool in
+                    try topic.proceed(
+                        isAwaited: isAwaited,
+                        isHurried: {
+                            !awaited.isEmpty || lookupWaits()
+                                || broker.clock().milliseconds(since: now) > Self.maxGrowthMs
+                        },
+                        on: broker, wake: wake)
+                }
+                if hasMore { wantsPass = true }
+                context.agenda.note(isSettled: topic.isSettled, name)
             }
             for name in awaited.sorted() { try visit(name, isAwaited: true) }
             if wantsPass, unvisited.isEmpty {

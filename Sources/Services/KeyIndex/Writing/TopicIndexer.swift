@@ -18,6 +18,7 @@ import Telemetry
 /// Keeps the index of one topic up with this broker's replicas.
 final class TopicIndexer {
     let topic: Uuid
+    let job: TableJob
     private let name: String
     private let keys: IndexKeys
     private let context: IndexContext
@@ -38,6 +39,7 @@ final class TopicIndexer {
 
     init(_ topic: TopicImage, _ checkpoint: IndexCheckpoint, _ context: IndexContext) {
         self.topic = topic.id
+        job = TableJob(.index, of: topic)
         name = topic.name
         keys = IndexKeys(topic.id)
         self.checkpoint = checkpoint

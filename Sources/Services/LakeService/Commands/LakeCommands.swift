@@ -28,6 +28,15 @@ struct LakeCommands: Sendable {
         let image = lake.broker.image
         let table = image.lakeTables.named(request.table)
         let topic = table.map { image.topics[$0.topicID] } ?? image.topics[request.table]
+        let job: TableJob? = (table.map { image.topic(of: $0) } ?? topic).map {
+            TableJob(.lake, of: $0)
+        }
+        // An operator must be able to look at a paused table, and to drop it.
+        if operation != .status, operation != .drop,
+            let pause = job.flatMap({ lake.broker.jobs.pause(of: $0, in: image) })
+        {
+            return done(AskLakeResponse(.permanent(pause)))
+        }
         switch (operation, table) {
         case (.flush, _), (.settle, _):
             let late = LakeError(
@@ -38,21 +47,22 @@ struct LakeCommands: Sendable {
                 orElse: AskLakeResponse(late), done)
             respond(reply) { try await flush(request, during: time) }
         case (.verify, let table?):
-            respond(done) {
+            respond(done, as: job) {
                 try await Inspection(of: table, in: lake, until: time.upperBound).run()
             }
         case (.retiredKeys, _):
-            respond(done) {
+            respond(done, as: job) {
                 try await runner.yield()
                 return try await lake.jobs.withPermit { try retiredKeys(request) }
             }
         case (.drop, let table?): respond(done) { try await drop(table, during: time) }
-        case (.delete, let table?): respond(done) { try await delete(from: table, request) }
+        case (.delete, let table?):
+            respond(done, as: job) { try await delete(from: table, request) }
         case (.hide, _), (.matches, _):
             guard let named = image.topics[request.table] else {
                 return done(AskLakeResponse(.noTable(request.table)))
             }
-            respond(done) {
+            respond(done, as: job) {
                 try await operation == .hide
                     ? hide(request, in: named, during: time)
                     : MatchListing.answer(request, about: named, in: lake)
@@ -65,9 +75,10 @@ struct LakeCommands: Sendable {
 
     /// Starts a command on the calling thread, and answers with its response or its error.
     private func respond(
-        _ done: @escaping Reply, _ command: @escaping @Sendable () async throws -> AskLakeResponse
+        _ done: @escaping Reply, as job: TableJob? = nil,
+        _ command: @escaping @Sendable () async throws -> AskLakeResponse
     ) {
-        runner.startHere {
+        runner.startHere(as: job) {
             do {
                 done(try await command())
             } catch let error as LakeError {

@@ -49,6 +49,7 @@ final class Committer: Sendable {
     let topicName: String
     let erasures: Erasures
     private let topicID: Uuid
+    private let job: TableJob
     private let lake: Lake
     private let counts: Lock<LakeCounts>
     private let notes: Lock<TableNotes>
@@ -69,6 +70,7 @@ final class Committer: Sendable {
     init(of topic: TopicImage, in lake: Lake, _ counts: Lock<LakeCounts>, isResting: Bool = false) {
         topicName = topic.name
         topicID = topic.id
+        job = TableJob(.lake, of: topic)
         self.lake = lake
         self.counts = counts
         notes = Lock(TableNotes(isResting: isResting, mark: lake.context.newID().low))
@@ -82,8 +84,10 @@ final class Committer: Sendable {
         state.withLock { ($0.syncFailures.last ?? $0.maintenanceFailures.last)?.fault }
     }
 
-    /// The reason of the last failure, or else a warning about the table.
-    var currentProblem: String? { lastFault?.reason ?? notes.withLock { $0.currentProblem } }
+    /// Why the job may not run, the reason of the last failure, or else a warning about the table.
+    var currentProblem: String? {
+        (lake.obstacle(to: job) ?? lastFault)?.reason ?? notes.withLock { $0.currentProblem }
+    }
 
     /// The end of its interval if it only waits for that, so that ``proceed(everyMs:)`` would do nothing before.
     func endOfWait(forMs interval: Int64) -> Instant? {
@@ -170,6 +174,11 @@ final class Committer: Sendable {
     }
 
     private func begin(if isDue: (State) -> Bool) {
+        if let fault = lake.obstacle(to: job) {
+            let waiting: [Reply] = state.withLock { exchange(&$0.waiting, with: []) }
+            for done in waiting { done(AskLakeResponse(fault)) }
+            return
+        }
         let now = lake.now
         let taken = state.withLock { state -> (TableMaintenance, [Reply])? in
             guard isDue(state), let maintenance = state.maintenance.take() else { return nil }
@@ -179,7 +188,7 @@ final class Committer: Sendable {
         }
         guard let (idle, waiting) = taken else { return }
         lake.begunSyncs.withLock { $0 += 1 }
-        lake.runner.start { [self] in
+        lake.runner.start(as: job) { [self] in
             var maintenance = idle
             let sync = TableSync(topicID, in: lake, notes, isUrgent: !waiting.isEmpty)
             let result = try await sync.run(with: &maintenance)

@@ -33,22 +33,25 @@ final class DroppedTables: Sendable {
             return true
         }
         guard isDue, isResponsible else { return }
-        let tables = image.lakeTables.all.filter { $0.state == .dropped }
-        guard !tables.isEmpty else { return }
         state.withLock { $0.isBusy = true }
-        lake.runner.start { [self] in
-            for table in tables {
-                do {
-                    if try await deleteFiles(of: table, in: lake) { forget(table, in: lake) }
-                } catch let error as LakeError {
-                    lake.context.log.warning(
-                        "cannot delete the files of a dropped table; trying again later",
-                        ["location": table.pointer.location, "reason": error.reason])
-                    postpone(in: lake)
-                }
-                try await lake.runner.yield()
+        delete(image.lakeTables.all.filter { $0.state == .dropped }[...], in: lake)
+    }
+
+    /// Deletes one table after the other, each in a task of its own job.
+    private func delete(_ tables: ArraySlice<LakeTable>, in lake: Lake) {
+        guard let table = tables.first else { return state.withLock { $0.isBusy = false } }
+        let job: TableJob = TableJob(.lake, of: lake.broker.image.topic(of: table))
+        guard lake.obstacle(to: job) == nil else { return delete(tables.dropFirst(), in: lake) }
+        lake.runner.start(as: job) { [self] in
+            do {
+                if try await deleteFiles(of: table, in: lake) { forget(table, in: lake) }
+            } catch let error as LakeError {
+                lake.context.log.warning(
+                    "cannot delete the files of a dropped table; trying again later",
+                    ["location": table.pointer.location, "reason": error.reason])
+                postpone(in: lake)
             }
-            state.withLock { $0.isBusy = false }
+            delete(tables.dropFirst(), in: lake)
         }
     }
 

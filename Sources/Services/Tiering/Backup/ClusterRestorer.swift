@@ -152,7 +152,7 @@ package struct ClusterRestorer {
         }
         stored.image.forEachRecord { record in
             switch record {
-            case .lakeTable, .partition, .producerIDs: return
+            case .lakeTable, .partition, .producerIDs, .jobTraps: return
             case .topic(let topic) where TopicName.isInternal(topic.name): return
             case .config(let config) where TopicName.isInternal(config.resourceName): return
             case .config(let config) where config.name == TopicState.closingName: return

@@ -141,6 +141,19 @@ void shims_report_crashes_as_json(void);
 /// Gives the calling thread a second stack for the report, which an overflow of the first one needs. It may be repeated.
 void shims_watch_stack(void);
 
+/// The job that a thread works on, and its topic; the name is empty if there is none.
+typedef struct {
+    char name[16];
+    char topic[250];
+    uint64_t topic_id[2];
+} shims_job;
+/// Names the job of the calling thread for the report, and returns the one before.
+shims_job shims_begin_job(const char *name, const char *topic, uint64_t id_high, uint64_t id_low);
+/// Gives the calling thread the job that `shims_begin_job` has returned.
+void shims_end_job(shims_job outer);
+/// From now on a trap in a job appends a line to this file. Call it before any job begins.
+void shims_note_traps(const char *path);
+
 // Text.
 
 /// strptime(3) into a `struct tm`; returns how many bytes it has read, or -1.
