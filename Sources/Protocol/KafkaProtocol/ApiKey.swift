@@ -45,7 +45,7 @@ extension ApiKey: CustomStringConvertible {
     }
 
     /// The size of a table by ``index``.
-    @inlinable package static var indexCount: Int { 179 }
+    @inlinable package static var indexCount: Int { 180 }
     @inlinable static var kafkaIndexes: Int { 100 }
     @inlinable static var firstOwn: Int16 { 10_000 }
 

@@ -1,6 +1,7 @@
 import Bytes
 import KafkaMessages
 import KafkaProtocol
+import Syscalls
 import Testing
 
 @testable import ClusterController
@@ -34,17 +35,15 @@ import Testing
 
     private var traps: [JobTrap] { world.image.jobTraps[topic] ?? [] }
 
-    @Test(arguments: [
-        (Int64(0), ["merging"]), (3_600_000, ["merging"]), (-3_600_000, ["merging"]),
-        (3_600_001, []), (.min, []), (.max, []),
-    ])
-    func `a trap on another broker pauses the job only within an hour of the first`(
-        timeMs: Int64, paused: [String]
-    ) throws {
+    @Test(arguments: [0, 3_600_000, -3_600_000, 3_600_001, .min, .max] as [Int64])
+    func `a trap on another broker pauses the job only within an hour of the first`(timeMs: Int64)
+        throws
+    {
+        let isInRow = timeMs.magnitude <= 3_600_000
         try report(at: 0)
         try report(at: timeMs, node: 2)
-        #expect(traps.repeated.jobs == paused)
-        #expect(traps.count == 1 + paused.count)
+        #expect(traps.repeated.jobs == (isInRow ? ["merging"] : []))
+        #expect(traps.count == (isInRow ? 2 : 1))
     }
 
     @Test func `a report that is sent again counts once`() throws {

@@ -9,6 +9,7 @@ import os
 import re
 import resource
 import signal
+import subprocess
 import threading
 import urllib.error
 import urllib.request
@@ -94,7 +95,7 @@ def has_alert(node: Node) -> bool:
 
 def crash_until_paused(cluster: Cluster, job: str, topic: str, provoke: Callable[[], object] = lambda: None) -> list[Path]:
     def is_paused() -> bool:
-        with suppress(AssertionError, OSError):
+        with suppress(AssertionError, OSError, subprocess.TimeoutExpired):
             provoke()
         return all(has_alert(node) for node in cluster.nodes)
 
@@ -206,8 +207,8 @@ def test_a_paused_rescaling_takes_writes_and_ends_after_the_command() -> None:
         (node,) = cluster.nodes
         strom(node, "topic", "create", "sums", "--partitions", "1", "--config", "cleanup.policy=compact", "--config", "strom.keys.partitioner=murmur2")
         add(node, 1)
-        rescale = ["topic", "rescale", "sums", "--partitions", "2", "--timeout", "1"]
-        traps = crash_until_paused(cluster, "rescaling", "sums", lambda: run(node, *rescale))
+        # The command would wait until the rescaling has ended.
+        traps = crash_until_paused(cluster, "rescaling", "sums", lambda: run(node, "topic", "rescale", "sums", "--partitions", "2", seconds=2))
         assert crashes(node) == ["rescaling sums"] * 2
         add(node, 2)
         resume(node, "rescaling", "sums", traps)
