@@ -188,6 +188,23 @@ def test_a_paused_lake_fails_flushes_and_reads_of_live_tables() -> None:
         strom(node, "lake", "verify", "sums")
 
 
+def test_the_lake_table_of_a_deleted_topic_is_paused_and_resumed_by_its_name() -> None:
+    def has_files() -> bool:
+        return any(Path(node.data).rglob("*.parquet"))
+
+    with brokers(1) as cluster:
+        (node,) = cluster.nodes
+        strom(node, "topic", "create", "sums", "--config", "strom.lake=iceberg")
+        add(node, 1)
+        strom(node, "topic", "delete", "sums")
+        node.end()
+        traps = crash_until_paused(cluster, "lake", "sums")
+        strom(node, "lake", "drop", "sums")
+        assert has_files() and crashes(node) == ["lake sums"] * 2
+        resume(node, "lake", "sums", traps)
+        until(lambda: not has_files(), "the deletion of its files", pause=0.2)
+
+
 def test_a_paused_audit_goes_on_after_the_command() -> None:
     def diverge() -> None:
         write(Api(node), "sums", [{"key": "a", "value": "1", "partition": each} for each in (0, 1)], message_timeout_ms=1000)

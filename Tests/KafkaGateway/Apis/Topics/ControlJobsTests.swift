@@ -1,6 +1,7 @@
 import ClusterMetadata
 import KafkaMessages
 import KafkaProtocol
+import Security
 import Testing
 
 @testable import GatewayFixtures
