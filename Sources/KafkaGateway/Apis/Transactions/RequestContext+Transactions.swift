@@ -2,7 +2,6 @@ import ClusterBroker
 import ClusterCoordination
 import ClusterGroups
 import ClusterMetadata
-import ClusterBroker
 import ClusterTransactions
 import Configuration
 import Encoding
