@@ -1,4 +1,5 @@
 internal import ClusterPeers
+internal import Configuration
 internal import SimulationCore
 
 /// Two producers of librdkafka that flush just after a broker has fallen silent, and then send nothing more.
