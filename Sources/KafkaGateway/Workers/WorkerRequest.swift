@@ -16,7 +16,7 @@ final class WorkerRequest: @unchecked Sendable {
     struct Turn: Sendable {
         let image: MetadataImage
         let now: Instant
-        let wallTime: Timestamp
+        let time: Timestamp
         let endsWaits: Bool
     }
 
@@ -73,7 +73,7 @@ final class WorkerRequest: @unchecked Sendable {
         }
         guard mayRun else { return nil }
         let loop: LoopContext = context.loop
-        loop.beginTurn(at: turn.now, turn.wallTime)
+        loop.beginTurn(at: turn.now, turn.time)
         _ = loop.take(turn.image)
         loop.endsWaits = turn.endsWaits
         var progress: Progress = waiting == nil ? begin() : finish()

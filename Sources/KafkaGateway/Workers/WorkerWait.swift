@@ -68,7 +68,7 @@ final class WorkerWait: Waiting {
 
     private func startStep(in loop: LoopContext) {
         let turn: WorkerRequest.Turn = .init(
-            image: loop.image, now: loop.now, wallTime: loop.wallTime, endsWaits: endsWaits)
+            image: loop.image, now: loop.now, time: loop.wallTime, endsWaits: endsWaits)
         let answer: Answer<WorkerRequest.Progress> = Answer(to: loop)
         step = answer
         isWoken = false

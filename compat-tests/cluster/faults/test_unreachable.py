@@ -50,7 +50,7 @@ def test_a_broker_that_no_node_can_call_is_replaced_and_named() -> None:
         cluster.links.block_calls(*calls)
         leader: int = await_leader(first, name, lambda leader: leader != lost.number)
         assert write(cluster.node(leader), name, b"after") > 0
-        cause: str = "nodes 2 and 3 get no answer from node 4"
+        cause: str = "nodes 1, 2 and 3 get no answer from node 4"
         await_problems(first, cause)
         until(lambda: cause in str(Api(first).get("/cluster")), "the HTTP API names it")
         assert 'strom_alerts{kind="brokenLink"} 1' in metrics(first)
