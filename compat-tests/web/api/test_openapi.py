@@ -25,6 +25,7 @@ parameters = { "path.topic" = "orders", "path.group" = "billing", "path.broker" 
 """
 # Valid calls that would only make the later ones slow: thousands of partitions, and a quota for the caller.
 # A revision of deleted rows that the broker has not reached means that it lags, for which 503 is the right answer.
+# A URL beyond the listener's limit of 32 KiB is no call of the API: libmicrohttpd refuses it by itself.
 HOOKS = """
 import schemathesis
 
@@ -37,6 +38,8 @@ def before_call(context, case, kwargs):
         body["entity"] = {kind: "other" if name is None else name for kind, name in body["entity"].items()}
     if isinstance((case.query or {}).get("revision"), int):
         case.query["revision"] = min(case.query["revision"], 0)
+    if 3 * len(repr(case.query).encode()) > 30_000:
+        case.query = {name: value[:500] if isinstance(value, str) else value for name, value in case.query.items()}
 """
 
 
