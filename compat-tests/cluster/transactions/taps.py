@@ -187,11 +187,11 @@ class TappedCluster(Cluster):
     def await_completion(self, transactional_id: str) -> None:
         until(lambda: self.state(transactional_id).startswith("Complete"), "all markers are written", PATIENCE)
 
-    def committed(self, topic: str, leader: int) -> list[str]:
+    def committed(self, topic: str, leader: int, start: int = 0) -> list[str]:
         """What a read_committed consumer gets of a topic in which no transaction is open."""
         with connect(to=self.node(leader).bootstrap) as connection:
             end: int = until(lambda: max(connection.list_offset(topic, -1)["Offset"], 0), "the end", PATIENCE)
-        reader: Reader = Reader(self.bootstrap, [(topic, 0)])
+        reader: Reader = Reader(self.bootstrap, [(topic, 0)], start=start)
         try:
             assert reader.read_to({(topic, 0): end}, PATIENCE), f"the reader does not come to the offset {end}"
         finally:

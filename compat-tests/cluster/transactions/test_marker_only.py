@@ -14,4 +14,4 @@ def test_a_producer_goes_on_at_a_leader_that_has_only_its_marker() -> None:
         strom(cluster, "topic", "reassign", "moved", "--to", "3", "--wait")
         producer.do("commit", "begin", "send second", "commit")
         cluster.await_completion("moved")
-        assert cluster.committed("moved", 3) == ["second"]
+        assert cluster.committed("moved", 3, start=1) == ["second"]
