@@ -51,13 +51,16 @@ package final class TaskScheduler: Sendable {
         switch lane {
         case .files: return core.signal.sleep(milliseconds: Self.maxSleepMs, in: lane)
         case .coordination:
-            state.withLock { $0.sleepsSince = now }
+            noteSleep(at: now)
             guard !core.coordinators.mustLoad else { return true }
             guard core.signal.sleep(milliseconds: sleepMs(at: now), in: lane) else { return false }
             return !core.signal.takeHaste()
                 || core.signal.sleep(milliseconds: Self.minSleepMs, in: lane)
         }
     }
+
+    /// Notes that the queue for coordination begins to sleep, so that its next round can tell a pause of the process.
+    package func noteSleep(at now: Instant) { state.withLock { $0.sleepsSince = now } }
 
     /// How long the queue for coordination may sleep: until the next deadline of a coordinator.
     ///
