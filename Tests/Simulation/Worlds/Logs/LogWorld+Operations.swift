@@ -105,17 +105,34 @@ extension LogWorld {
             id: id, epoch: state.epoch.rawValue, sequence: last == .max ? 0 : last + 1)
     }
 
-    /// Sends one of the last five batches of a producer once more (I-2).
+    /// Sends one of the last five batches of a producer once more; it is a repeat unless its transaction has ended (I-2).
     func resend() throws {
         let id = ProducerID(rawValue: Int64(random.number(in: 1..<8)))
         guard let state = log.producers.producers[id], state.batches.count > 0 else { return }
         let known = state.batches[random.number(in: 0..<state.batches.count)]
         guard let entry = model.entry(holding: known.firstOffset.rawValue) else { return }
         note("resend \(id) from \(known.firstSequence), which stands at \(known.firstOffset)")
+        let start = model.producers.producers[id]?.transactionStart
+        if entry.batch.header.isTransactional, start.map({ known.firstOffset < $0 }) ?? true {
+            return try expectRefusal(ofEnded: entry.batch, as: id, inTransaction: start != nil)
+        }
         let appended = try send(entry.batch)
         try hold(
             "I-2", appended.isDuplicate && appended.baseOffset == known.firstOffset,
             "the batch at \(known.firstOffset) was sent again, and got \(appended)")
+    }
+
+    private func expectRefusal(ofEnded batch: MadeBatch, as id: ProducerID, inTransaction: Bool)
+        throws
+    {
+        do throws(LogError) {
+            _ = try send(batch)
+        } catch {
+            let expected: ProducerStateError = inTransaction ? .reusedSequence(id) : .unverified(id)
+            guard error == .producer(expected) else { throw error }
+            return
+        }
+        throw Breach("I-2", "a batch of an ended transaction of \(id) was taken")
     }
 
     /// Leaves a sequence out (I-1).
