@@ -12,29 +12,22 @@ package enum GetTelemetrySubscriptions: OpenApi {
         in context: RequestContext
     ) -> Outcome {
         guard context.loop.hasCollector else { return .close(.unsupportedRequest) }
+        var response = GetTelemetrySubscriptionsResponse()
         let id =
             request.clientInstanceId.isZero
             ? Uuid.random(using: &context.loop.random) : request.clientInstanceId
-        return context.withClientInstance(id) { instance, demand in
-            context.reply(response(to: instance, demand, in: context))
-        }
-    }
-
-    private static func response(
-        to instance: ClientInstance, _ demand: SubscriptionSet.Demand, in context: RequestContext
-    ) -> GetTelemetrySubscriptionsResponse {
-        var response: GetTelemetrySubscriptionsResponse = GetTelemetrySubscriptionsResponse()
+        let (instance, demand) = context.clientInstance(id)
         guard
             instance.admit(isPush: false, intervalMs: demand.intervalMs, now: context.loop.now)
                 || instance.lastError == .unknownSubscriptionId
                 || instance.lastError == .unsupportedCompressionType
         else {
             response.errorCode = ErrorCode.throttlingQuotaExceeded.rawValue
-            return response
+            return .reply(context.reply(response))
         }
         instance.lastError = .none
-        response.clientInstanceId = instance.id
-        response.subscriptionId = demand.id(for: instance.id)
+        response.clientInstanceId = id
+        response.subscriptionId = demand.id(for: id)
         response.acceptedCompressionTypes = [Codec.zstd, .lz4, .gzip, .snappy].map {
             Int8($0.rawValue)
         }
@@ -42,6 +35,6 @@ package enum GetTelemetrySubscriptions: OpenApi {
         response.telemetryMaxBytes = Int32(context.maxPushBytes)
         response.deltaTemporality = true
         response.requestedMetrics = demand.metrics
-        return response
+        return .reply(context.reply(response))
     }
 }
