@@ -150,8 +150,9 @@ def test_a_follower_fails_in_the_end_if_it_has_missed_records(broker):
 
 
 def test_an_answer_without_a_partition_is_no_success(cluster_of):
-    cluster = cluster_of(1)
-    broker, gone = cluster.nodes[0], cluster.join()
+    # Otherwise the coordinators' partitions get a second replica within a second, and keep a leader.
+    cluster = cluster_of(2, ["offsets.topic.replication.factor=1", "transaction.state.log.replication.factor=1"])
+    broker, gone = cluster.nodes
     for topic in "t", "__consumer_offsets", "__transaction_state":
         strom(broker, "topic", "create", topic, "--replica-assignment", f"{broker.node},{gone.node}")
     gone.end()
