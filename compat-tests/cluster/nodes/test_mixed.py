@@ -131,7 +131,7 @@ def test_kafka_replaced() -> None:
         "config set --topic plain confluent.value.schema.validation=true",
         "config set --group workers errors.deadletterqueue.topic.name=dlq.workers",
         "topic create quick --config strom.durability=async",
-        "cluster upgrade --feature strom.cluster.version=5",
+        "cluster upgrade --feature strom.cluster.version=6",
     )
     with beside_kafka() as (cluster, first, kafka):
         place(first, "plain", [1])
