@@ -81,6 +81,9 @@ extension Replica.State {
         }
     }
 
+    /// Whether a commit needs nobody else, and so does not show that this broker still leads.
+    var commitsAlone: Bool { backing.keepsLog && inSync.isAlone }
+
     /// Decides what must happen to make the log's changes durable; nil if that was already requested.
     mutating func takeSyncRequest() -> LogSyncRequest? {
         if case .wal = backing, let count = takeWalGrowth() { return .upload(byteCount: count) }

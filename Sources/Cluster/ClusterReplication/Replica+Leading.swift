@@ -9,7 +9,7 @@ package import Syscalls
 package struct AppendedBatch: Sendable, Equatable {
     /// The offset of the batch's first record.
     package let baseOffset: Offset
-    /// The offset after its last record: acks=all is answered when the high watermark is there.
+    /// The offset after its last record, or after its probe: acks=all is answered when the high watermark is there.
     package let end: Offset
     /// The epoch in which it was appended.
     package let leaderEpoch: LeaderEpoch
@@ -158,8 +158,12 @@ extension Replica.State {
             isFull = false
             self.appended.records += Int64(header.recordCount)
             self.appended.bytes += Int64(range.count)
+            let needsProbe: Bool =
+                appended.isDuplicate && header.isTransactional && !header.isControl && !commitsAlone
             return AppendedBatch(
-                baseOffset: appended.baseOffset, end: appended.end, leaderEpoch: leaderEpoch,
+                baseOffset: appended.baseOffset,
+                end: needsProbe ? try log.appendProbe(in: leaderEpoch, now: now) : appended.end,
+                leaderEpoch: leaderEpoch,
                 logAppendTime: appended.logAppendTime, logStartOffset: startOffset,
                 mustAwaitCommit: mustAwaitCommit(acks: requiredAcks),
                 lacksMark: requiredAcks != -1 && noteLeaderAck())

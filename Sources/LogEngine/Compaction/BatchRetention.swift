@@ -74,7 +74,7 @@ package struct BatchRetention {
                 allGo: isAborted, tombstonesGo: isOver,
                 horizon: mayGetHorizon ? horizon : nil, keyFilter: keyFilter)
         }
-        let isSpent = header.hasProducerID && writing.remove(header.producerID) == nil
+        let isSpent = writing.remove(header.producerID) == nil
         if !isSpent { unspentMarkers.insert(header.lastOffset) }
         let needsHorizon = isSpent || header.attributes.hasDeleteHorizon
         return Records(

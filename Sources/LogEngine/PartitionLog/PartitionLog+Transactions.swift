@@ -1,3 +1,4 @@
+import Bytes
 package import KafkaProtocol
 package import Syscalls
 
@@ -46,6 +47,26 @@ extension PartitionLog {
     ) {
         verifications.end(producer)
         writtenMarkers.note(marker, of: producer, fence, now: now)
+    }
+
+    /// Appends a batch that means nothing, so that its commit proves that this log was the leader's at this moment.
+    ///
+    /// The answer to a repeated batch of a transaction needs that. A successor may have aborted the transaction, and
+    /// librdkafka then gives the same sequence numbers to new records, which a replaced leader would take for repeats.
+    /// The probe is a marker of no producer, like a ``GapBatch``, so every reader passes over it.
+    ///
+    /// - Returns: the offset after it.
+    package func appendProbe(in leaderEpoch: LeaderEpoch, now: Timestamp) throws(LogError) -> Offset
+    {
+        var buffer: ByteBuffer = ByteBuffer()
+        let header: RecordBatchHeader = RecordBatchBuilder.control(
+            .commit, value: [UInt8](repeating: 0, count: 6), timestamp: now.rawValue
+        ).finish(into: &buffer)
+        var frame: MutableRawSpan = buffer.mutableBytes
+        return try append(
+            &frame, batchAt: 0..<header.byteCount, header: header, leaderEpoch: leaderEpoch,
+            now: now
+        ).end
     }
 
     /// Voids all guards, and forgets the markers that were written: another leader may have changed the log.

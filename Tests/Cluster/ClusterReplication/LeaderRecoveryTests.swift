@@ -22,27 +22,7 @@ import Testing
     }
 
     private func write(to id: Int32, epoch: Int16 = 0, sequence: Int32 = 0) throws {
-        let replica = world[id].replica
-        let now = CopiedPartition.Copy.now
-        var batch = RecordBatchBuilder()
-        batch.header.attributes.isTransactional = true
-        batch.header.producerID = producer
-        batch.header.producerEpoch = ProducerEpoch(rawValue: epoch)
-        batch.header.baseSequence = sequence
-        batch.append(timestamp: now.rawValue, key: [1], value: [2], headers: [])
-        var transaction = TransactionalAppend()
-        if case .verify(let given) = try replica.transactionCheck(
-            producerID: producer, epoch: ProducerEpoch(rawValue: epoch), baseSequence: sequence,
-            now: now)
-        {
-            transaction.verificationGuard = given
-        }
-        var buffer = ByteBuffer()
-        let header = batch.finish(into: &buffer)
-        var bytes = buffer.mutableBytes
-        _ = try replica.append(
-            &bytes, batchAt: 0..<header.byteCount, header: header, requiredAcks: 1, now: now,
-            transaction: transaction)
+        try world.transact(as: producer, epoch: epoch, sequence: sequence, to: id, acks: 1)
     }
 
     private func abortedOffsets() -> [Int64] {

@@ -68,6 +68,34 @@ final class CopiedPartition {
         try BrokerWorld.append(values, to: self[id].replica, at: Copy.now, acks: 1)
     }
 
+    /// Appends one record of a transaction.
+    @discardableResult
+    func transact(
+        as producer: ProducerID, epoch: Int16 = 0, sequence: Int32 = 0, to id: Int32,
+        acks: Int16 = -1
+    ) throws -> AppendedBatch {
+        let replica = self[id].replica
+        var batch = RecordBatchBuilder()
+        batch.header.attributes.isTransactional = true
+        batch.header.producerID = producer
+        batch.header.producerEpoch = ProducerEpoch(rawValue: epoch)
+        batch.header.baseSequence = sequence
+        batch.append(timestamp: Copy.now.rawValue, key: [1], value: [2], headers: [])
+        var transaction = TransactionalAppend()
+        if case .verify(let given) = try replica.transactionCheck(
+            producerID: producer, epoch: ProducerEpoch(rawValue: epoch), baseSequence: sequence,
+            now: Copy.now)
+        {
+            transaction.verificationGuard = given
+        }
+        var buffer = ByteBuffer()
+        let header = batch.finish(into: &buffer)
+        var bytes = buffer.mutableBytes
+        return try replica.append(
+            &bytes, batchAt: 0..<header.byteCount, header: header, requiredAcks: acks,
+            now: Copy.now, transaction: transaction)
+    }
+
     /// The values in the log of each broker, committed or not.
     func values() throws -> [[String]] {
         try image.replicas.map { try BrokerWorld.allValues(in: self[$0].replica) }

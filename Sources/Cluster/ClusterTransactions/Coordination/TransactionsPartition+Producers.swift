@@ -55,7 +55,12 @@ extension TransactionsPartition {
             let isNew = try transaction.add(
                 partitions, by: producer, clientVersion: clientVersion,
                 limit: settings.maxPartitions, now: now, wallTime: wallTime)
-            guard isNew else { return Recorded(value: (), goal: known.goal) }
+            guard isNew else {
+                let hasOwnEpoch: Bool = clientVersion >= Transaction.versionWithEpochs
+                let goal: Offset =
+                    hasOwnEpoch ? known.goal : try confirm(known, of: id, in: &state, now: wallTime)
+                return Recorded(value: (), goal: goal)
+            }
             // A rescaling waits for the transactions that write to its topic, so no further one may begin to.
             let before: Transaction = known.transaction
             // A switch between clusters waits for all of them.
@@ -125,7 +130,8 @@ extension TransactionsPartition {
             )
             {
             case .repeated(let identity):
-                return (Recorded(value: identity, goal: known.goal), false)
+                let goal: Offset = try confirm(known, of: id, in: &state, now: now)
+                return (Recorded(value: identity, goal: goal), false)
             case .decided(let identity):
                 let goal = try put(transaction, of: id, in: &state, now: now)
                 return (Recorded(value: identity, goal: goal), transaction.isEnding)
@@ -133,6 +139,16 @@ extension TransactionsPartition {
         }
         if isDecided { callDriver(after: outcome.goal) }
         return outcome
+    }
+
+    /// Records a state again for a request that seems to be a retry, and returns the offset that must be committed.
+    ///
+    /// A producer that keeps its epoch sends the same request in its next transaction. So a coordinator that was
+    /// replaced meanwhile must not answer it, and only one that still leads can commit the record.
+    private func confirm(_ known: Known, of id: String, in state: inout State, now: Timestamp)
+        throws(TransactionError) -> Offset
+    {
+        try put(known.transaction, of: id, in: &state, now: now)
     }
 
     /// Allocates a producer id if the transactional id is new, or if its producer has used up its epochs.

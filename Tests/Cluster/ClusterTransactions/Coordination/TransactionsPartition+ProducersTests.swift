@@ -45,6 +45,25 @@ import Testing
         #expect(added.goal == partition.replica.status.highWatermark)
     }
 
+    @Test func `a retry that could belong to a later transaction waits for a new commit`() throws {
+        let world = try TransactedWorld()
+        let producer = try world.begin()
+        let partition = try world.partition
+        try world.add([0], by: producer, version: 0)
+        let added = try partition.add(
+            [TransactedWorld.place(0)], to: "x", by: producer, clientVersion: 0, now: world.clock,
+            wallTime: world.broker.now)
+        #expect(added.goal > partition.replica.status.highWatermark)
+        try world.end(by: producer, commits: true, version: 0)
+        world.finish()
+        let ended = try world.end(by: producer, commits: true, version: 0)
+        #expect(ended.goal > partition.replica.status.highWatermark)
+        world.finish()
+        #expect(try world.story(0) == ["commit 0"])
+        try world.crash(.powerLoss)
+        #expect(try world.state() == .completeCommit)
+    }
+
     @Test func `what the log refuses has not happened`() throws {
         let world = try TransactedWorld()
         let producer = try world.begin()

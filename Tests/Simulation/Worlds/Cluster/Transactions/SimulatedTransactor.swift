@@ -48,9 +48,6 @@ final class SimulatedTransactor: @unchecked Sendable {
     /// What it waits for, if it does.
     var call: TransactionCall? { isDone ? nil : client.outstanding }
 
-    /// Whether it waits for the answer to a batch.
-    var isProducing: Bool { if case .produce = call?.request { true } else { false } }
-
     /// Begins no more transactions.
     func stop() { isStopping = true }
 
@@ -96,6 +93,8 @@ final class SimulatedTransactor: @unchecked Sendable {
         let place = topics.place(of: call)
         let index = place.partition.rawValue
         stage.findLeader(of: index, of: topics[place.topic], after: 50_000) { [self] found in
+            // FindCoordinator names no epoch, so a producer may go back to a coordinator that was replaced.
+            if place.topic != TransactionTopics.name, found != nil { routes[place] = nil }
             routes[place].update(to: found)
             send(call)
         }
