@@ -16,8 +16,16 @@ package enum SchedulerQueue: Sendable {
 package final class TaskScheduler: Sendable {
     private struct State {
         var schedules: [SchedulerQueue: TaskSchedule]
-        /// Since when the queue for coordination sleeps; nil during a round.
-        var sleepsSince: Instant?
+        /// When either queue last began a wait or a round; nil while only a test runs rounds, which may skip time.
+        var ranAt: Instant?
+        /// When the process went on after a pause of which no round of coordination has been told yet.
+        var resumedAt: Instant?
+
+        mutating func noteRunning(at now: Instant) {
+            let last: Instant = ranAt ?? now
+            if now.milliseconds(since: last) > TaskScheduler.pauseMs { resumedAt = now }
+            ranAt = max(last, now)
+        }
     }
 
     private let core: BrokerCore
@@ -28,7 +36,7 @@ package final class TaskScheduler: Sendable {
     private static let minSleepMs: Int64 = 10
     /// Bounds how late a periodic task can be on an idle broker.
     static let maxSleepMs: Int64 = 200
-    /// After a longer sleep the whole process must have stood still.
+    /// If neither queue moves for longer, the whole process is taken to have stood still.
     private static let pauseMs: Int64 = 1000
 
     /// A round runs the tasks of its queue in this order.
@@ -48,10 +56,10 @@ package final class TaskScheduler: Sendable {
     ///
     /// - Returns: false once the broker stops.
     package func wait(in lane: SchedulerQueue, now: Instant) -> Bool {
+        noteRunning(at: now)
         switch lane {
         case .files: return core.signal.sleep(milliseconds: Self.maxSleepMs, in: lane)
         case .coordination:
-            noteSleep(at: now)
             guard !core.coordinators.mustLoad else { return true }
             guard core.signal.sleep(milliseconds: sleepMs(at: now), in: lane) else { return false }
             return !core.signal.takeHaste()
@@ -59,8 +67,8 @@ package final class TaskScheduler: Sendable {
         }
     }
 
-    /// Notes that the queue for coordination begins to sleep, so that its next round can tell a pause of the process.
-    package func noteSleep(at now: Instant) { state.withLock { $0.sleepsSince = now } }
+    /// Notes that the process runs, so that the next round can tell a pause, whether it began in a wait or in a round.
+    package func noteRunning(at now: Instant) { state.withLock { $0.noteRunning(at: now) } }
 
     /// How long the queue for coordination may sleep: until the next deadline of a coordinator.
     ///
@@ -93,10 +101,12 @@ package final class TaskScheduler: Sendable {
         if lane == .files { core.signal.beginRound() }
         let (due, hasPaused) = state.withLock { state in
             let due = state.schedules[lane]?.takeDue(at: now) ?? []
-            guard lane == .coordination, let since = state.sleepsSince.take() else {
+            if state.ranAt != nil { state.noteRunning(at: now) }
+            guard lane == .coordination, let resumedAt = state.resumedAt, resumedAt <= now else {
                 return (due, false)
             }
-            return (due, now.milliseconds(since: since) > Self.pauseMs)
+            state.resumedAt = nil
+            return (due, true)
         }
         let round = SchedulerRound(
             now: now, wallTime: wallTime, trustedTime: trustedTime,

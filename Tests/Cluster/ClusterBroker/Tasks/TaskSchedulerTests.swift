@@ -187,6 +187,20 @@ import Testing
         #expect(try count() == 0)
     }
 
+    @Test func `a pause that begins within a round is noticed too`() throws {
+        let world = try CoordinatedWorld(initialDelayMs: -1)
+        func count() throws -> Int? { try world.partition.classicGroup("g")?.members.count }
+        let scheduler = world.broker.broker.scheduler
+        _ = try world.wait("a")
+        scheduler.noteRunning(at: world.clock)
+        world.pass(milliseconds: 200)
+        scheduler.noteRunning(at: world.clock.advanced(byMilliseconds: 12_000))
+        world.pass(milliseconds: 12_000)
+        #expect(try count() == 1)
+        world.pass(milliseconds: 200)
+        #expect(try count() == 0)
+    }
+
     @Test func `a session ends in time while the disk keeps a checkpoint waiting`() throws {
         let world = try CoordinatedWorld(initialDelayMs: -1)
         func count() throws -> Int? { try world.partition.classicGroup("g")?.members.count }

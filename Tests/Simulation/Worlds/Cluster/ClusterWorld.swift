@@ -209,6 +209,7 @@ package final class ClusterWorld: SeededWorld {
         guard node.missed == nil else { return }
         if let life = node.life {
             if let failure = life.broker.failure { return try end(node, because: "\(failure)") }
+            life.broker.scheduler.noteRunning(at: life.now)
             life.broker.scheduler.tick(now: life.now, wallTime: life.wallTime)
             if random.happens(0.2) {
                 _ = life.broker.cleaner.compact(now: life.now, wallTime: life.wallTime)

@@ -282,11 +282,7 @@ package final class PauseWorld: SeededWorld {
     }
 
     private func pauseAll(durationMs: Int) throws {
-        for node in world.nodes {
-            // A real scheduler is nearly always asleep, and by that its controller knows of the pause.
-            if let life = node.life { life.broker.scheduler.noteSleep(at: life.now) }
-            world.pause(node)
-        }
+        for node in world.nodes { world.pause(node) }
         try world.pass(durationMs)
         for node in world.nodes.shuffled(using: &random) {
             world.resume(node)
