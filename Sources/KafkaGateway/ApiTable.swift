@@ -12,6 +12,7 @@ package import Security
 ///
 /// For each frame the table reads the header, finds the row, and checks the login and the listener. The row then
 /// decodes the body within a memory budget, and forwards the request to the controller or authorizes and begins it.
+/// A request that may take long takes these steps on a worker (``Placement``).
 /// ApiVersions advertises the same rows, so it cannot name an API that is not served.
 package struct ApiTable: Sendable {
     /// In order of their keys.
@@ -20,6 +21,8 @@ package struct ApiTable: Sendable {
     private let byKey: [Row?]
     /// What each API requires, by the index of its key.
     private let permissions: [[RequiredPermission]]
+    /// See ``served(by:)``.
+    var workers: Workers?
 
     /// Creates a table from rows that are sorted by key.
     package init(_ rows: [Row]) {
@@ -38,7 +41,7 @@ package struct ApiTable: Sendable {
     /// Returns the table with more rows; a row replaces one that has the same key.
     package func adding(_ more: [Row]) -> ApiTable {
         let kept = rows.filter { row in !more.contains { $0.key == row.key } }
-        return ApiTable((kept + more).sorted { $0.key.index < $1.key.index })
+        return ApiTable((kept + more).sorted { $0.key.index < $1.key.index }).served(by: workers)
     }
 
     /// The row of an API, or nil where it is not answered.
@@ -80,11 +83,26 @@ package struct ApiTable: Sendable {
             let listeners = ApiFacts.of(key: api.key.rawValue)?.listeners ?? []
             isForBrokers = listeners.contains(.broker)
             isForControllers = listeners.contains(.controller)
+            let placement: Placement = Placement(of: api.key)
             begin = { frame, position, context in
+                if placement.needsWorker(forFrameOf: frame.byteCount),
+                    let workers = context.loop.workers
+                {
+                    return .wait(
+                        WorkerWait(frame.bytes, bodyAt: position, in: context, on: workers))
+                }
                 guard
                     let (request, parts) = decode(
                         Served.Request.self, frame.bytes, position, context.version,
                         context.loop.memory)
+                else { return .close(.malformed) }
+                if Served.isSlow(request), let workers = context.loop.workers {
+                    return .wait(
+                        WorkerWait(frame.bytes, bodyAt: position, in: context, on: workers))
+                }
+                guard
+                    parts <= MetadataImage.spareMentions
+                        || Served.mentionCount(of: request) <= context.image.maxMentions
                 else { return .close(.malformed) }
                 let byteCount: Int = max(
                     parts * ApiTable.partByteCount, Served.repeatedNameBytes(of: request))
@@ -149,13 +167,7 @@ extension ApiTable {
             loop.hasMetadata || row.permissions.isEmpty
                 || loop.canAuthorizeEarly(connection, for: row.key)
         else { return .close(.notServing) }
-        // A relayed frame counts against its client's quotas, and not against those of the relay.
-        let outcome =
-            loop.image.quotas.isEmpty || row.key == .relay
-            ? row.begin(&frame, position, context) : row.beginMeasured(&frame, position, context)
-        if loop.memory.endWork() { return .later }
-        if case .forward = outcome, !connection.isForwarded { return context.forward(frame.bytes) }
-        return outcome
+        return row.serve(&frame, position, context)
     }
 
     /// The response to an ApiVersions request of an unknown version: all APIs, encoded in the oldest version (C-4).
@@ -168,9 +180,27 @@ extension ApiTable {
 
     /// Reads the header, and where the body begins.
     private func header(of frame: RawSpan) -> (RequestHeader, Int)? {
-        var reader = ByteReader(frame, budget: ByteReader.budget(forFrameOf: frame.byteCount))
+        // A client id has at most half of these bytes, and the rest could be millions of unknown tags.
+        let front: RawSpan = frame.extracting(first: Self.maxBytesOnLoop)
+        var reader = ByteReader(front, budget: ByteReader.budget(forFrameOf: front.byteCount))
         let header = try? RequestHeader(from: &reader) { row($0)?.firstFlexibleVersion ?? .max }
         return header.map { ($0, reader.position) }
+    }
+}
+
+extension ApiTable.Row {
+    /// Begins a request that its connection may send, within the client's quotas and the limits on memory.
+    func serve(_ frame: inout MutableRawSpan, _ position: Int, _ context: RequestContext) -> Outcome
+    {
+        // A relayed frame counts against its client's quotas, and not against those of the relay.
+        let outcome: Outcome =
+            context.loop.image.quotas.isEmpty || key == .relay
+            ? begin(&frame, position, context) : beginMeasured(&frame, position, context)
+        if context.loop.memory.endWork() { return .later }
+        if case .forward = outcome, !context.connection.isForwarded {
+            return context.forward(frame.bytes)
+        }
+        return outcome
     }
 }
 

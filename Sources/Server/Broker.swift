@@ -11,6 +11,7 @@ import LogEngine
 import OAuth
 import OtlpService
 import Relaying
+import Scheduling
 import ServiceApis
 package import Syscalls
 import TLS
@@ -25,6 +26,8 @@ package struct Broker {
     private let node: Node
     private var broker: LocalBroker { node.broker }
     private let gateway: Gateway
+    /// Serves the requests that would keep an event loop for long.
+    private let workers: WorkQueue
     private let listeners: [BoundListener]
     private let pages: AdminPages
     private let admin: AdminListener?
@@ -74,8 +77,12 @@ package struct Broker {
             startup.logs.log("network"))
         let diagnostics = Diagnostics(lines: startup.logs.recent)
         let quotas = QuotaLedger(startup.configuration)
+        // With two threads at least, one slow request does not hold up the others.
+        let threads: Int = max(LoopContext.loops(of: startup.configuration), 2)
+        workers = WorkQueue(name: "strom-requests", .urgent(threads: threads), execution: .threads)
         let gateway = try Self.gateway(
             broker, startup, listeners + relayListeners, tokens, quotas, changes.hooks, diagnostics,
+            workers,
             lostVoters: LostVoters.load(from: directories.first.path))
         descriptors.follow(gateway.connections)
         try starting { () throws(Errno) in try gateway.start() }
@@ -184,6 +191,7 @@ package struct Broker {
             admin?.stop()
             gateway.stop()
             gateway.join()
+            workers.stop()
         } awaitingTasks: {
             watch.wait(for: "the disks to finish checkpoints, retention and compaction")
             tasks.join()
@@ -338,7 +346,7 @@ extension Broker {
     private static func gateway(
         _ broker: LocalBroker, _ startup: Startup, _ listeners: [BoundListener],
         _ tokens: TokenVerifiers, _ quotas: QuotaLedger, _ security: SecurityHooks,
-        _ diagnostics: Diagnostics,
+        _ diagnostics: Diagnostics, _ workers: WorkQueue,
         lostVoters: [Int32: Int64]
     ) throws(Failure) -> Gateway {
         let configuration = startup.configuration
@@ -349,9 +357,10 @@ extension Broker {
         let warnings = ClientWarnings(log)
         let faults: FaultTable = FaultTable()
         let principal = NodePrincipal.find(configuration, listeners, log)
+        let table: ApiTable = startup.isTesting ? .withServices.withFaults : .withServices
         return try starting { () throws(Errno) in
             try Gateway(
-                startup.isTesting ? .withServices.withFaults : .withServices,
+                table.served { workers.add($0) },
                 configuration: configuration, memory: broker.memory,
                 isMetered: configuration.countsRequests,
                 listeners: listeners,

@@ -1,10 +1,11 @@
-"""A small request cannot occupy an event loop: its work grows with its size, and one beyond a limit is refused first.
+"""No request occupies an event loop: long work runs on a worker, and a request beyond a limit is refused first.
 
 The tests measure the CPU time of the broker, which a busy machine does not raise much.
 """
 
 import contextlib
 import os
+import struct
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
@@ -14,13 +15,19 @@ import pytest
 
 from conformance.lib import wire
 from conformance.lib.broker import Closed, Connection
+from lib.collector import Collector
 from lib.strom import Broker
 from lib.timing import at_most
 
 REQUEST_TIMED_OUT, LOAD_IN_PROGRESS, INCONSISTENT_GROUP_PROTOCOL, INVALID_REQUEST, POLICY_VIOLATION = 7, 14, 23, 42, 44
-TOPIC, BROKER, GROUP = 2, 4, 32
+TOPIC, BROKER, CLIENT_METRICS, GROUP = 2, 4, 16, 32
 LONG_NAME = "n" * 32_000
 Message = dict[str, Any]
+
+
+def cpu_seconds(task: Path) -> float:
+    fields = (task / "stat").read_text(encoding="ascii").rpartition(")")[2].split()
+    return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
 
 
 class Client(Connection):
@@ -29,8 +36,7 @@ class Client(Connection):
         self.pid = broker.pid
 
     def cpu_seconds(self) -> float:
-        fields = Path(f"/proc/{self.pid}/stat").read_text(encoding="ascii").rpartition(")")[2].split()
-        return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
+        return cpu_seconds(Path(f"/proc/{self.pid}"))
 
     def cheap(self, name: str, version: int, body: Message) -> Message:
         """Sends a request, and checks that it takes little of the broker's time."""
@@ -39,6 +45,23 @@ class Client(Connection):
         used = self.cpu_seconds() - before
         print(f"{name} took {used:.2f} s")
         assert used < at_most(1, 4)
+        return answer
+
+    def loop_seconds(self) -> float:
+        total = 0.0
+        for task in Path(f"/proc/{self.pid}/task").iterdir():
+            with contextlib.suppress(FileNotFoundError, ProcessLookupError):
+                if (task / "comm").read_text(encoding="ascii").startswith("loop"):
+                    total += cpu_seconds(task)
+        return total
+
+    def on_worker(self, name: str, version: int, body: Message, client_id: str = "test") -> Message:
+        """Sends a request that takes long, and checks that the loops do little of its work."""
+        loops, all_threads = self.loop_seconds(), self.cpu_seconds()
+        answer = self.call(name, version, body, client=client_id)
+        loops, all_threads = self.loop_seconds() - loops, self.cpu_seconds() - all_threads
+        print(f"{name} took {all_threads:.2f} s, and {loops:.2f} s of that on loops")
+        assert loops <= all_threads / 4 + 0.05
         return answer
 
 
@@ -230,3 +253,90 @@ def test_the_batches_of_a_request_share_a_limit_of_decompression():
         assert produce([small] * 50 + [large] * 50) == [0] * 53 + [REQUEST_TIMED_OUT] * 47
         assert produce([large]) == [0]
         assert produce([small] * 2000) == [0] * 2000
+
+
+def test_administrative_and_large_requests_run_on_workers():
+    with client() as connection:
+        topic = connection.create_topic()
+        await_coordinator(connection, topic, 1)
+        assert codes(connection.on_worker("CreateTopics", 7, new_topics([1] * 1000))["Topics"]) == {0}
+        resources = [{"ResourceType": GROUP, "ResourceName": f"g{number}", "ConfigurationKeys": None} for number in range(1500)]
+        assert codes(connection.on_worker("DescribeConfigs", 4, {"Resources": resources})["Results"]) == {0}
+        rows = [{"PartitionIndex": 0, "CommittedOffset": 2}] * 30_000
+        body = {"GroupId": "g", "GenerationIdOrMemberEpoch": -1, "Topics": [{"Name": topic, "Partitions": rows}]}
+        assert len(connection.on_worker("OffsetCommit", 8, body)["Topics"][0]["Partitions"]) == 30_000
+
+
+def test_a_search_by_time_runs_on_a_worker():
+    records = bytes(cramjam.zstd.compress(wire.record(None, bytes(15 << 20))))
+    with client() as connection:
+        topic = connection.create_topic(30)
+        for index in range(30):
+            data = [{"Name": topic, "PartitionData": [{"Index": index, "Records": wire.batch([None], codec=4, records=records)}]}]
+            connection.call("Produce", 7, {"Acks": 1, "TimeoutMs": 60_000, "TopicData": data})
+        asked = [{"Name": topic, "Partitions": [{"PartitionIndex": index, "Timestamp": 0} for index in range(30)]}]
+        answer = connection.on_worker("ListOffsets", 1, {"ReplicaId": -1, "Topics": asked})
+        assert [row["Offset"] for row in answer["Topics"][0]["Partitions"]] == [0] * 30
+
+
+SLOW_PATTERN = "(.*a){1000}"
+
+
+def test_the_pattern_of_transactions_runs_on_a_worker_until_the_timeout():
+    def register(connection: Connection, name: str) -> None:
+        connection.call("FindCoordinator", 1, {"Key": name, "KeyType": 1})
+        while connection.call("InitProducerId", 1, {"TransactionalId": name, "TransactionTimeoutMs": 60_000})["ErrorCode"] != 0:
+            connection.call("FindCoordinator", 1, {"Key": name, "KeyType": 1})
+
+    with client("request.timeout.ms=500", "transaction.state.log.num.partitions=1") as connection:
+        register(connection, "a" * 1000)
+        register(connection, "b")
+        answer = connection.on_worker("ListTransactions", 2, {"TransactionalIdPattern": SLOW_PATTERN})
+        assert [row["TransactionalId"] for row in answer["TransactionStates"]] == ["a" * 1000]
+        for number in range(300):
+            register(connection, "a" * 10_000 + str(number))
+        answer = connection.on_worker("ListTransactions", 2, {"TransactionalIdPattern": SLOW_PATTERN})
+        assert (answer["ErrorCode"], answer["TransactionStates"]) == (REQUEST_TIMED_OUT, [])
+
+
+def test_the_patterns_of_client_metrics_run_on_workers():
+    def subscription(name: str, pattern: str) -> Message:
+        configs = [{"Name": "match", "Value": f"client_id={pattern}"}, {"Name": "metrics", "Value": name}]
+        return {"ResourceType": CLIENT_METRICS, "ResourceName": name, "Configs": configs}
+
+    with Collector() as collector, client(collector.setting) as connection:
+        resources = [subscription(f"large{number}", rf"\pL{{20}}{number}") for number in range(20)] + [subscription("slow", SLOW_PATTERN)]
+        assert codes(connection.on_worker("IncrementalAlterConfigs", 1, {"Resources": resources})["Responses"]) == {0}
+        assert connection.on_worker("GetTelemetrySubscriptions", 0, {})["RequestedMetrics"] == []
+        told = connection.on_worker("GetTelemetrySubscriptions", 0, {}, "a" * 5000)
+        assert told["RequestedMetrics"] == ["slow"]
+        push = {name: told[name] for name in ("ClientInstanceId", "SubscriptionId")}
+        assert connection.on_worker("PushTelemetry", 0, push, "a" * 5000)["ErrorCode"] == 0
+
+
+def test_a_request_on_a_loop_names_little_more_than_the_cluster_has():
+    many = [{}] * 26_000
+    requests = [
+        ("Produce", 7, {"Acks": 1, "TopicData": [{"PartitionData": many}]}),
+        ("Fetch", 11, {"ReplicaId": -1, "Topics": [{"Partitions": many}]}),
+        ("Fetch", 11, {"ReplicaId": -1, "ForgottenTopicsData": [{"Partitions": [0] * 26_000}]}),
+        ("Metadata", 5, {"Topics": many}),
+        ("TxnOffsetCommit", 3, {"Topics": [{"Partitions": many}]}),
+        ("ShareFetch", 1, {"Topics": [{"Partitions": many}]}),
+        ("ShareAcknowledge", 1, {"Topics": [{"Partitions": many}]}),
+    ]
+    with Broker() as broker:
+        for name, version, body in requests:
+            with Client(broker) as connection, pytest.raises(Closed):
+                connection.call(name, version, body)
+
+
+def test_a_header_with_too_many_tags_ends_the_connection():
+    def header(tags: int) -> bytes:
+        return struct.pack(">hhih", wire.api("ListGroups").key, 3, 1, -1) + wire.uvarint(tags) + b"\1\0" * tags
+
+    with client() as connection:
+        connection.send_frame(header(30_000) + b"\0")
+        assert connection.receive_frame()[:4] == struct.pack(">i", 1)
+        connection.send_frame(header(40_000) + b"\0")
+        assert connection.is_closed()

@@ -22,9 +22,10 @@ extension Controller {
     package func incrementalAlterConfigs(
         _ resources: [ResourceChange<ConfigChange>], validateOnly: Bool = false, now: Timestamp
     ) throws(ClusterError) -> Decision<ConfigResults> {
-        try alter(resources, validateOnly: validateOnly, now: now) {
+        let invalid: Set<String> = resources.invalidPatterns { ($0.name, $0.value) }
+        return try alter(resources, validateOnly: validateOnly, now: now) {
             draft, resource throws(ClusterError) in
-            try draft.changed(resource.changes, of: resource.resource)
+            try draft.changed(resource.changes, of: resource.resource, invalidPatterns: invalid)
         }
     }
 
@@ -35,7 +36,8 @@ extension Controller {
         _ resources: [ResourceChange<(name: String, value: String?)>], validateOnly: Bool = false,
         now: Timestamp
     ) throws(ClusterError) -> Decision<ConfigResults> {
-        try alter(resources, validateOnly: validateOnly, now: now) {
+        let invalid: Set<String> = resources.invalidPatterns { $0 }
+        return try alter(resources, validateOnly: validateOnly, now: now) {
             draft, resource throws(ClusterError) in
             let given = Dictionary(resource.changes.map { ($0.name, $0) }) { _, later in later }
             let left = draft.image.storedOverrides(of: resource.resource)
@@ -43,7 +45,7 @@ extension Controller {
             let changes =
                 left.flatMap { draft.changes(omitting: $0, $1, of: resource.resource) }
                 + given.values.map { .init($0.name, .set, $0.value) }
-            return try draft.changed(changes, of: resource.resource)
+            return try draft.changed(changes, of: resource.resource, invalidPatterns: invalid)
         }
     }
 
@@ -78,6 +80,24 @@ extension Controller {
             }
             return results
         }
+    }
+}
+
+extension Array {
+    /// Returns the patterns that these changes give to subscriptions to clients' metrics, and that do not compile.
+    ///
+    /// Compiling them can take seconds, so it is done before the controller's lock is taken.
+    fileprivate func invalidPatterns<Change>(
+        _ setting: (Change) -> (name: String, value: String?)
+    ) -> Set<String> where Element == ResourceChange<Change> {
+        var patterns: Set<String> = []
+        for element in self where element.resource.kind == .clientMetrics {
+            for case ("match", let value?) in element.changes.map(setting) {
+                patterns.formUnion(
+                    ClientMetricsSettings.conditions(value).compactMap { $0?.expression })
+            }
+        }
+        return patterns.filter { RegularExpression($0) == nil }
     }
 }
 
@@ -145,7 +165,7 @@ extension Draft {
 
     /// The new values of what is changed; nil where it falls back.
     fileprivate func changed(
-        _ changes: [ConfigChange], of resource: ConfigResource
+        _ changes: [ConfigChange], of resource: ConfigResource, invalidPatterns: Set<String>
     ) throws(ClusterError) -> [(String, String?)] {
         try checkExists(resource)
         try checkMinInSync(changes, of: resource)
@@ -156,7 +176,8 @@ extension Draft {
         let present = image.storedOverrides(of: resource)
         let values: [String: String]
         do throws(SettingError) {
-            values = try after(changes, of: resource, from: present)
+            values = try after(
+                changes, of: resource, from: present, invalidPatterns: invalidPatterns)
         } catch {
             throw ClusterError(error, of: resource.kind)
         }
@@ -186,7 +207,8 @@ extension Draft {
     }
 
     private func after(
-        _ changes: [ConfigChange], of resource: ConfigResource, from present: [String: String]
+        _ changes: [ConfigChange], of resource: ConfigResource, from present: [String: String],
+        invalidPatterns: Set<String>
     ) throws(SettingError) -> [String: String] {
         if resource.kind == .topic {
             return try TopicSettings.apply(changes, to: present, broker: brokerLayers)
@@ -207,7 +229,7 @@ extension Draft {
         }
         if resource.kind == .clientMetrics {
             return try ClientMetricsSettings.apply(
-                changes, to: present, isExpression: { RegularExpression($0) != nil })
+                changes, to: present, isExpression: { !invalidPatterns.contains($0) })
         }
         let values = try BrokerSettings.apply(
             changes, to: present,

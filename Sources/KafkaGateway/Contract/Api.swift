@@ -5,7 +5,8 @@ package import KafkaProtocol
 ///
 /// A request is served in two steps. `begin` runs at once, in the order in which requests arrive, and does everything
 /// that depends on that order. If the response needs a later event, such as a commit, `begin` returns a ``Waiting``
-/// value. Neither step may block, because the loop serves many connections.
+/// value. Neither step may block, because the loop serves many connections. A request that may take long takes both
+/// steps on a worker, with copies of the loop's context and of the connection (`ApiTable+Workers.swift`).
 package protocol Api: SendableMetatype {
     associatedtype Request: RequestMessage
 
@@ -30,6 +31,12 @@ package protocol Api: SendableMetatype {
     ///
     /// An API has this if it hashes or copies a name for each partition. The result is limited like the size of a reply.
     static func repeatedNameBytes(of request: Request) -> Int
+
+    /// Whether the request may take long although it is small, so that a worker must serve it.
+    static func isSlow(_ request: Request) -> Bool
+
+    /// How many topics and partitions the request names; an API has this if its requests cannot leave their loop.
+    static func mentionCount(of request: Request) -> Int
 
     /// Takes out of a request what its client may not do.
     ///
@@ -56,6 +63,10 @@ extension Api {
     package static func isForController(_ request: Request) -> Bool { false }
 
     package static func repeatedNameBytes(of request: Request) -> Int { 0 }
+
+    package static func isSlow(_ request: Request) -> Bool { false }
+
+    package static func mentionCount(of request: Request) -> Int { 0 }
 
     package static func isRefusedByBroker(_ request: Request, in context: RequestContext) -> Bool {
         false

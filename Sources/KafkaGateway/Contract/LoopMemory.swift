@@ -132,6 +132,15 @@ extension LoopMemory {
         expanded = byteCount
     }
 
+    /// Gives back the memory of the batches so far, so that a loop which needs some does not wait for a whole request.
+    func endExpansion() {
+        guard expanded > 0, work == 0 else { return }
+        ledger.enter(-expanded, in: .decompression)
+        expanded = 0
+        ledger.endLarge()
+        isLarge = false
+    }
+
     /// Ends the request's work.
     ///
     /// - Returns: whether it has not begun for want of memory, and is to be begun again.

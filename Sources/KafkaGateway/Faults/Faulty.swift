@@ -16,6 +16,10 @@ enum Faulty<Served: FaultableApi>: Api {
         Served.repeatedNameBytes(of: request)
     }
 
+    static func isSlow(_ request: Request) -> Bool { Served.isSlow(request) }
+
+    static func mentionCount(of request: Request) -> Int { Served.mentionCount(of: request) }
+
     static func authorize(_ request: inout Request, _ access: Access) -> Refusal<Request.Response>?
     {
         Served.authorize(&request, access)

@@ -6,15 +6,19 @@ package import Telemetry
 ///
 /// Clients can repeat both at any rate. The same refusal is logged once a minute, and each kind is logged up to
 /// a maximum per second.
-package final class AuditLog {
+package final class AuditLog: Sendable {
     private let log: Log
-    private var refusals = LineBudget()
-    private var changes = LineBudget()
-    private var resets: LineBudget = LineBudget()
-    /// Until when a series of commits goes on, by its hash.
-    private var committing: [Int: Instant] = [:]
-    /// Until when a refusal is not logged again.
-    private var mutedUntil: [String: Instant] = [:]
+    private let state: Lock<State> = Lock(State())
+
+    private struct State {
+        var refusals: LineBudget = LineBudget()
+        var changes: LineBudget = LineBudget()
+        var resets: LineBudget = LineBudget()
+        /// Until when a series of commits goes on, by its hash.
+        var committing: [Int: Instant] = [:]
+        /// Until when a refusal is not logged again.
+        var mutedUntil: [String: Instant] = [:]
+    }
 
     private static let muteMs: Int64 = 60_000
     private static let maxMuted = 1000
@@ -28,22 +32,27 @@ package final class AuditLog {
 
         static let maxLines = 100
 
-        /// Returns whether a line may be logged; the first call in a second reports how many were dropped before.
-        mutating func take(for kind: String, now: Instant, _ log: Log) -> Bool {
+        /// Returns nil if no line may be logged; the first call in a second returns how many were dropped before.
+        mutating func take(now: Instant) -> Int? {
+            var dropped: Int = 0
             if now.milliseconds(since: second) >= 1000 {
-                let count = leftOut
-                if count > 0 { log.warning("\(kind) were not logged", ["count": "\(count)"]) }
-                second = now
-                lines = 0
-                leftOut = 0
+                dropped = leftOut
+                self = LineBudget(second: now)
             }
             guard lines < Self.maxLines else {
                 leftOut += 1
-                return false
+                return nil
             }
             lines += 1
-            return true
+            return dropped
         }
+    }
+
+    /// Whether a line may be logged, by the result of ``LineBudget/take(now:)``; it reports the dropped ones.
+    private func admits(_ kind: String, _ take: @Sendable (inout State) -> Int?) -> Bool {
+        guard let dropped = state.withLock({ take(&$0) }) else { return false }
+        if dropped > 0 { log.warning("\(kind) were not logged", ["count": "\(dropped)"]) }
+        return true
     }
 
     /// Writes to a part of this log.
@@ -58,10 +67,16 @@ package final class AuditLog {
     ) {
         let fields = fields(permission, name, client, request: request)
         let subject = fields.dropLast().map { $0.value }.joined(separator: " ")
-        if let end = mutedUntil[subject], now < end { return }
-        guard refusals.take(for: "refusals", now: now, log) else { return }
-        if mutedUntil.count >= Self.maxMuted { mutedUntil.removeAll(keepingCapacity: true) }
-        mutedUntil[subject] = now.advanced(byMilliseconds: Self.muteMs)
+        let isAdmitted: Bool = admits("refusals") { state in
+            if let end = state.mutedUntil[subject], now < end { return nil }
+            guard let dropped = state.refusals.take(now: now) else { return nil }
+            if state.mutedUntil.count >= Self.maxMuted {
+                state.mutedUntil.removeAll(keepingCapacity: true)
+            }
+            state.mutedUntil[subject] = now.advanced(byMilliseconds: Self.muteMs)
+            return dropped
+        }
+        guard isAdmitted else { return }
         log.warning(
             permission == .clusterAction
                 ? "access denied to a broker; if it is one of this cluster, add its principal to super.users on "
@@ -73,7 +88,7 @@ package final class AuditLog {
         _ permission: RequiredPermission, _ name: String, _ client: Requester, request: String,
         now: Instant
     ) {
-        guard changes.take(for: "changes", now: now, log) else { return }
+        guard admits("changes", { $0.changes.take(now: now) }) else { return }
         log.info("change requested", fields(permission, name, client, request: request))
     }
 
@@ -95,13 +110,16 @@ package final class AuditLog {
         _ group: String, to offsets: @autoclosure () -> String, _ client: Requester,
         series: String?, now: Instant
     ) {
-        if let series {
-            if committing.count >= Self.maxCommitting { committing.removeAll() }
-            let end: Instant? = committing.updateValue(
-                now.advanced(byMilliseconds: Self.muteMs), forKey: [series, group].hashValue)
-            if let end, now < end { return }
+        let isAdmitted: Bool = admits("resets") { state in
+            if let series {
+                if state.committing.count >= Self.maxCommitting { state.committing.removeAll() }
+                let end: Instant? = state.committing.updateValue(
+                    now.advanced(byMilliseconds: Self.muteMs), forKey: [series, group].hashValue)
+                if let end, now < end { return nil }
+            }
+            return state.resets.take(now: now)
         }
-        guard resets.take(for: "resets", now: now, log) else { return }
+        guard isAdmitted else { return }
         log.info(
             "offsets set from outside the group",
             [

@@ -10,8 +10,8 @@ package import Telemetry
 /// needs no lock. It is cleared when an ACL changes.
 package final class Authorizer {
     private let configuration: AuthorizationConfiguration
-    /// Where refusals and changes are logged.
-    package let audit: AuditLog
+    /// Where refusals and changes are logged; several authorizers may share one.
+    package var audit: AuditLog
     /// The state of the ACLs for which the decisions hold.
     private var edition: AclTable.Edition?
     private var decisions: [CacheKey: Bool] = [:]

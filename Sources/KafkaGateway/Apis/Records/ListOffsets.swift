@@ -144,7 +144,12 @@ package enum ListOffsets: Api {
 
     /// Whether a question is about the latest offset, the largest timestamp, or a time.
     private static func isAboutEnd(_ asked: Asked) -> Bool {
-        asked.timestamp >= -1 || asked.timestamp == -3
+        asked.timestamp == -1 || isByTime(asked)
+    }
+
+    /// Whether a question is about a time, or about the largest timestamp.
+    static func isByTime(_ asked: Asked) -> Bool {
+        asked.timestamp >= 0 || asked.timestamp == -3
     }
 
     /// What is known now; `isLate` says that the disk was not waited for to the end.
@@ -222,6 +227,7 @@ package enum ListOffsets: Api {
     ) throws(ReplicaError) -> Entry {
         var entry: Entry = .init(partitionIndex: asked.partitionIndex)
         let memory = context.loop.memory
+        memory.endExpansion()
         let found = try replica.offset(
             for: question.query,
             currentLeaderEpoch: LeaderEpoch(rawValue: asked.currentLeaderEpoch),

@@ -10,7 +10,7 @@ import Syscalls
 /// It belongs to the client's connection. So it ends with that, and nobody can throttle another client by using its id.
 final class ClientInstance {
     let id: Uuid
-    /// The version of the ``MetricsSubscriptions`` at creation; after a change the client gets a new instance.
+    /// The version of the ``SubscriptionSet`` at creation; after a change the client gets a new instance.
     let version: Int
     var isTerminating: Bool = false
     var lastError: ErrorCode = .none
@@ -43,19 +43,42 @@ extension LoopContext {
 }
 
 extension RequestContext {
-    /// The client's state, and what it is to push.
-    func clientInstance(_ id: Uuid) -> (ClientInstance, MetricsSubscriptions.Demand) {
-        let demand = loop.subscriptions.demand(of: selectors(of: id), in: image)
-        let version = loop.subscriptions.version
+    /// Calls `respond` on the loop with the client's state and with what it is to push.
+    ///
+    /// A worker matches the subscriptions if that may take long. `respond` may use `workBytes` of memory, and holds
+    /// `keptBytes` until it is called.
+    func withClientInstance(
+        _ id: Uuid, workBytes: Int = 0, keptBytes: Int = 0,
+        respond: @escaping (ClientInstance, SubscriptionSet.Demand) -> Reply
+    ) -> Outcome {
+        let subscriptions: SubscriptionSet = loop.subscriptions.current(in: image)
+        let client: [String: String] = selectors(of: id)
+        func reply(for demand: SubscriptionSet.Demand) -> Outcome {
+            .reply(respond(instance(id, version: subscriptions.version), demand))
+        }
+        guard let workers = loop.workers, !subscriptions.isQuick(for: client) else {
+            // This comes before any change, because a request that gets no memory is begun again later.
+            guard loop.memory.take(forWork: workBytes) else { return .close(.responseSize) }
+            return reply(for: subscriptions.demand(of: client))
+        }
+        let answer: Answer<SubscriptionSet.Demand> = Answer(to: loop)
+        workers { answer.give(subscriptions.demand(of: client)) }
+        let awaited: AwaitedDemand = AwaitedDemand(answer: answer, workBytes: workBytes)
+        let kept: Int = keptBytes + (header.clientID?.utf8.count ?? 0)
+        return .wait(
+            DelayedWrite(after: awaited, keptByteCount: kept) { demand, _ in reply(for: demand) })
+    }
+
+    private func instance(_ id: Uuid, version: Int) -> ClientInstance {
         if let known = connection.instances.first(where: { $0.id == id && $0.version == version }) {
-            return (known, demand)
+            return known
         }
         let instance = ClientInstance(id, version: version)
         if connection.instances.count == ClientInstance.maxOnConnection {
             connection.instances.removeFirst()
         }
         connection.instances.append(instance)
-        return (instance, demand)
+        return instance
     }
 
     /// The labels that identify the client at the collector.
@@ -83,5 +106,20 @@ extension RequestContext {
             "client_source_address": "\(connection.peerAddress.ip)",
             "client_source_port": "\(connection.peerAddress.port)",
         ]
+    }
+}
+
+/// Waits for a worker to match the subscriptions, and then for memory.
+private struct AwaitedDemand: Prerequisite {
+    let answer: Answer<SubscriptionSet.Demand>
+    let workBytes: Int
+    var deadline: Instant = .distantFuture
+
+    var watched: [ObjectIdentifier] { [ObjectIdentifier(answer)] }
+
+    mutating func proceed(in loop: LoopContext) -> SubscriptionSet.Demand? {
+        guard let demand = answer.current else { return nil }
+        deadline = loop.nextRetry
+        return loop.memory.take(forWork: workBytes) ? demand : nil
     }
 }

@@ -12,22 +12,29 @@ package enum GetTelemetrySubscriptions: OpenApi {
         in context: RequestContext
     ) -> Outcome {
         guard context.loop.hasCollector else { return .close(.unsupportedRequest) }
-        var response = GetTelemetrySubscriptionsResponse()
         let id =
             request.clientInstanceId.isZero
             ? Uuid.random(using: &context.loop.random) : request.clientInstanceId
-        let (instance, demand) = context.clientInstance(id)
+        return context.withClientInstance(id) { instance, demand in
+            context.reply(response(to: instance, demand, in: context))
+        }
+    }
+
+    private static func response(
+        to instance: ClientInstance, _ demand: SubscriptionSet.Demand, in context: RequestContext
+    ) -> GetTelemetrySubscriptionsResponse {
+        var response: GetTelemetrySubscriptionsResponse = GetTelemetrySubscriptionsResponse()
         guard
             instance.admit(isPush: false, intervalMs: demand.intervalMs, now: context.loop.now)
                 || instance.lastError == .unknownSubscriptionId
                 || instance.lastError == .unsupportedCompressionType
         else {
             response.errorCode = ErrorCode.throttlingQuotaExceeded.rawValue
-            return .reply(context.reply(response))
+            return response
         }
         instance.lastError = .none
-        response.clientInstanceId = id
-        response.subscriptionId = demand.id(for: id)
+        response.clientInstanceId = instance.id
+        response.subscriptionId = demand.id(for: instance.id)
         response.acceptedCompressionTypes = [Codec.zstd, .lz4, .gzip, .snappy].map {
             Int8($0.rawValue)
         }
@@ -35,6 +42,6 @@ package enum GetTelemetrySubscriptions: OpenApi {
         response.telemetryMaxBytes = Int32(context.maxPushBytes)
         response.deltaTemporality = true
         response.requestedMetrics = demand.metrics
-        return .reply(context.reply(response))
+        return response
     }
 }

@@ -17,7 +17,7 @@ extension RequestContext {
     ///
     /// `forward` gets the prefixes of the subscribed metrics, and returns the error code of the response.
     package func admitPush(
-        _ request: PushTelemetryRequest, forward: (_ prefixes: [String]) -> ErrorCode
+        _ request: PushTelemetryRequest, forward: @escaping (_ prefixes: [String]) -> ErrorCode
     ) -> Outcome {
         guard loop.hasCollector else { return .close(.unsupportedRequest) }
         var response = PushTelemetryResponse()
@@ -26,20 +26,20 @@ extension RequestContext {
             response.errorCode = ErrorCode.invalidRequest.rawValue
             return .reply(reply(response))
         }
-        // This comes before any change, because a request that gets no memory is begun again later.
-        guard loop.memory.take(forWork: Self.pushCopies * maxPushBytes) else {
-            return .close(.responseSize)
+        return withClientInstance(
+            id, workBytes: Self.pushCopies * maxPushBytes, keptBytes: request.metrics.count
+        ) { instance, demand in
+            instance.lastError =
+                refusal(of: request, by: instance, demand) ?? forward(demand.metrics)
+            instance.isTerminating = request.terminating
+            response.errorCode = instance.lastError.rawValue
+            return reply(response)
         }
-        let (instance, demand) = clientInstance(id)
-        instance.lastError = refusal(of: request, by: instance, demand) ?? forward(demand.metrics)
-        instance.isTerminating = request.terminating
-        response.errorCode = instance.lastError.rawValue
-        return .reply(reply(response))
     }
 
     private func refusal(
         of request: PushTelemetryRequest, by instance: ClientInstance,
-        _ demand: MetricsSubscriptions.Demand
+        _ demand: SubscriptionSet.Demand
     ) -> ErrorCode? {
         guard !instance.isTerminating else { return .invalidRequest }
         guard

@@ -1,6 +1,7 @@
 import ClusterBroker
 import ClusterMetadata
 import ClusterTransactions
+import Configuration
 package import KafkaMessages
 package import KafkaProtocol
 import Syscalls
@@ -28,28 +29,38 @@ package enum ListTransactions: Api {
             return .reply(context.reply(response))
         }
         do throws(TransactionError) {
-            response.transactionStates =
+            let rows: [ListTransactionsResponse.TransactionStates]? =
                 try request.endingIn.isEmpty
                 ? found(wanted, in: context)
                 : context.broker.transactions.ending(in: request.endingIn).map(row)
+            response.transactionStates = rows ?? []
+            if rows == nil { response.errorCode = ErrorCode.requestTimedOut.rawValue }
         } catch {
             response.errorCode = error.code.rawValue
         }
         return .reply(context.reply(response))
     }
 
+    /// Returns nil after `request.timeout.ms`, because a large pattern and long ids could keep a worker for hours.
     private static func found(
         _ wanted: borrowing Wanted, in context: RequestContext
-    ) throws(TransactionError) -> [ListTransactionsResponse.TransactionStates] {
+    ) throws(TransactionError) -> [ListTransactionsResponse.TransactionStates]? {
+        let clock: @Sendable () -> Instant = context.broker.core.clock
+        let end: Instant = clock().advanced(
+            byMilliseconds: context.loop.configuration.requests.timeoutMs)
+        var isLate: Bool = false
         var rows: [ListTransactionsResponse.TransactionStates] = []
         for transactions in context.broker.transactions.all {
             do throws(TransactionError) {
-                rows += try transactions.list { wanted.contains($0, $1) }.map(row)
+                rows += try transactions.list { id, transaction in
+                    isLate = isLate || clock() > end
+                    return !isLate && wanted.contains(id, transaction)
+                }.map(row)
             } catch .notCoordinator {
                 // This broker has just lost the partition. The other partitions are still listed.
             }
         }
-        return rows.sorted { $0.transactionalId < $1.transactionalId }
+        return isLate ? nil : rows.sorted { $0.transactionalId < $1.transactionalId }
     }
 
     private static func row(

@@ -49,6 +49,9 @@ final class SimulatedProcess: @unchecked Sendable {
         self.stage = stage
         self.checkers = checkers
         gateway = try SimulatedGateway(for: broker, seed: stage.draw { $0.next() })
+        gateway.context.table = gateway.context.table.served { work in
+            stage.add(to: (node, number), within: 0..<2_000) { _ in work() }
+        }
         guard let witness = broker.service(RelayWitness.self) else { return }
         witness.process = self
         gateway.context.table = gateway.context.table.adding([
