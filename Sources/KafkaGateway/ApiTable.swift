@@ -7,6 +7,7 @@ internal import KafkaMessages
 package import KafkaProtocol
 import Relaying
 package import Security
+import Telemetry
 
 /// The APIs that a broker answers, by key.
 ///
@@ -23,6 +24,8 @@ package struct ApiTable: Sendable {
     private let permissions: [[RequiredPermission]]
     /// See ``served(by:)``.
     var workers: Workers?
+    /// The bytes of the requests that wait for a worker to begin them; all loops share it.
+    let backlog: Tally = Tally()
 
     /// Creates a table from rows that are sorted by key.
     package init(_ rows: [Row]) {
@@ -69,6 +72,7 @@ package struct ApiTable: Sendable {
         let isForBrokers: Bool
         /// Whether Kafka serves it on listeners for controllers.
         let isForControllers: Bool
+        let placement: Placement
         /// Decodes the body that begins at the position, and begins the request.
         let begin: @Sendable (inout MutableRawSpan, Int, RequestContext) -> Outcome
 
@@ -83,8 +87,8 @@ package struct ApiTable: Sendable {
             let listeners = ApiFacts.of(key: api.key.rawValue)?.listeners ?? []
             isForBrokers = listeners.contains(.broker)
             isForControllers = listeners.contains(.controller)
-            let placement: Placement = Placement(of: api.key)
-            begin = { frame, position, context in
+            placement = Placement(of: api.key)
+            begin = { [placement] frame, position, context in
                 if placement.needsWorker(forFrameOf: frame.byteCount),
                     let workers = context.loop.workers
                 {

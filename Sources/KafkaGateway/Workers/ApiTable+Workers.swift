@@ -1,4 +1,5 @@
-import KafkaProtocol
+package import KafkaProtocol
+import Telemetry
 
 // Which requests leave their event loop. A loop serves thousands of connections, so it keeps only work that is sure to
 // be short, and work that needs the state of the loop or of the connection.
@@ -66,4 +67,11 @@ extension LoopContext {
     ///
     /// There are none until the node serves clients, because only the loop knows whom it may answer before that.
     var workers: ApiTable.Workers? { hasMetadata && isServing ? table.workers : nil }
+
+    /// Whether a large request of this API must stay in its socket, because the workers have enough to do.
+    ///
+    /// Their queue would otherwise take all the memory in flight, which producers and consumers need too.
+    package func isBackedUp(for key: ApiKey) -> Bool {
+        table.backlog.value > memory.ledger.limit / 16 && table.row(key)?.placement != .loop
+    }
 }

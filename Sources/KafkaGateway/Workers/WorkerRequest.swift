@@ -4,6 +4,7 @@ import ClusterMetadata
 import KafkaProtocol
 import Security
 import Syscalls
+import Telemetry
 
 /// A request that is served on a worker thread, step by step as a loop would serve it.
 ///
@@ -48,6 +49,9 @@ final class WorkerRequest: @unchecked Sendable {
     /// Nil once the request has begun.
     private var frame: ByteBuffer?
     private let bodyPosition: Int
+    private let backlog: Tally
+    /// What ``backlog`` counts of this request.
+    private var queuedByteCount: Int
     private var waiting: (any Waiting)?
     /// What the real loop wakes for a new image.
     private let imageWatch: ObjectIdentifier
@@ -59,11 +63,16 @@ final class WorkerRequest: @unchecked Sendable {
         copy.append(frame)
         self.frame = consume copy
         bodyPosition = position
+        backlog = context.loop.table.backlog
+        queuedByteCount = frame.byteCount
+        backlog.add(frame.byteCount)
         imageWatch = ObjectIdentifier(context.loop.imageWatch)
         self.context = RequestContext(
             loop: context.loop.copyForWorker(), header: context.header,
             connection: context.connection.copyForWorker())
     }
+
+    deinit { backlog.add(-queuedByteCount) }
 
     /// Begins the request, or tries to finish it; nil if it was abandoned.
     func step(_ turn: Turn) -> Progress? {
@@ -77,6 +86,7 @@ final class WorkerRequest: @unchecked Sendable {
         _ = loop.take(turn.image)
         loop.endsWaits = turn.endsWaits
         var progress: Progress = waiting == nil ? begin() : finish()
+        if case .postponed = progress {} else { backlog.add(-exchange(&queuedByteCount, with: 0)) }
         if loop.hasAppends, !loop.writeAppends() { progress = .answered(.hangUp(.disk)) }
         let isAbandoned: Bool = activity.withLock { activity in
             activity.isInStep = false

@@ -42,6 +42,17 @@ import Testing
         }
     }
 
+    @Test func `large requests for workers stay in their sockets while many bytes wait`() throws {
+        var held: [ApiWorld.Held<FindCoordinatorResponse>] = []
+        while !world.context.isBackedUp(for: .findCoordinator) {
+            try #require(held.count < 1000)
+            held.append(try beginSearch(ofKeys: 20_000))
+        }
+        #expect(!world.context.isBackedUp(for: .produce))
+        for step in steps.withLock({ exchange(&$0, with: []) }) { step() }
+        #expect(world.context.table.backlog.value == 0)
+    }
+
     private func beginSearch(ofKeys count: Int) throws -> ApiWorld.Held<FindCoordinatorResponse> {
         try world.begin(FindCoordinator.self) { request in
             request.keyType = 9

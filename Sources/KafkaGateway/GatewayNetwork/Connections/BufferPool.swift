@@ -65,6 +65,13 @@ struct BufferPool: ~Copyable {
         }
     }
 
+    /// Lets go of all large buffers.
+    mutating func removeLarge() {
+        large = []
+        largeBytes = 0
+        unneeded = 0
+    }
+
     /// Lets go of the large buffers that nobody took since the last time.
     ///
     /// - Returns: whether there were any.

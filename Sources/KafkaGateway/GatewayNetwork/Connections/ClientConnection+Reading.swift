@@ -1,6 +1,7 @@
 internal import Bytes
 internal import EventLoop
 internal import KafkaGateway
+internal import KafkaProtocol
 internal import Syscalls
 internal import TLS
 internal import Telemetry
@@ -163,6 +164,7 @@ extension ClientConnection {
         let ledger = loop.memory.ledger
         let held = inputCount
         let isSmall = held + missing <= BufferPool.readSize
+        if !isSmall, loop.context.isBackedUp(for: incomingKey) { return waitForMemory() }
         guard held > 0, missing > 0, ledger.isFull || !isSmall && held >= Self.fewBytes else {
             return !ledger.isFull || holdsNothing && !ledger.isExhausted || waitForMemory()
         }
@@ -174,6 +176,14 @@ extension ClientConnection {
         charged = held + next
         isLarge = true
         return true
+    }
+
+    /// The API of the frame whose beginning is in ``input``.
+    private var incomingKey: ApiKey {
+        switch input {
+        case .some(let buffer): buffer.bytes.extracting(droppingFirst: 4).apiKey
+        case nil: RawSpan().apiKey
+        }
     }
 
     /// Whether nothing of it is in the ledger.

@@ -149,7 +149,7 @@ extension ClientConnection {
 
 extension RawSpan {
     /// The first two bytes of a frame: the API's key; -1 where there are none.
-    fileprivate var apiKey: ApiKey {
+    var apiKey: ApiKey {
         guard byteCount >= 2 else { return ApiKey(rawValue: -1) }
         return ApiKey(
             rawValue: Int16(

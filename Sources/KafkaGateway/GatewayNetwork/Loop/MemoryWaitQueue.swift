@@ -1,4 +1,5 @@
 internal import EventLoop
+internal import KafkaGateway
 internal import Syscalls
 
 /// The connections of a loop that wait for memory, in the order of their arrival.
@@ -49,6 +50,9 @@ final class MemoryWaitQueue {
                 || connection.isPostponed && connection.isWaitingForMemory && !connection.isClosed
         }
         guard !queue.isEmpty else { return }
+        // Idle buffers only save time, and would add to the memory when it is at its highest.
+        loop.pool.removeLarge()
+        loop.memory.note(buffers: 0)
         self.since = since
         if loop.events.now.milliseconds(since: since) > GatewayLoop.stalledMs {
             loop.closeStalled()
