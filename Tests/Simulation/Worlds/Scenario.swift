@@ -85,7 +85,9 @@ package struct Scenario: Sendable, CustomStringConvertible {
         },
         Scenario(
             "markers", seeds: 100, steps: 60,
-            minEventsPerSeed: ["commits": 5, "aborts": 2, "reused sequences": 0.2]
+            minEventsPerSeed: [
+                "commits": 5, "aborts": 2, "reused sequences": 0.2, "late leaders": 0.1,
+            ]
         ) { try MarkerWorld(seed: $0) },
         Scenario("mirror", seeds: 30, steps: 16) { try MirrorWorld(seed: $0) },
         Scenario("damage", seeds: 12, steps: 24) { DamageWorld(seed: $0) },

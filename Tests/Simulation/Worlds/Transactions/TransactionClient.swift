@@ -101,9 +101,11 @@ struct TransactionClient {
             }
             let partition = random.pick(partitions)
             guard isNewProtocol || added.contains(partition) else { return .add(partition) }
+            // Only a batch of the same size can be taken for the repeat of an aborted one.
+            let count: Int = keepsEpoch && random.happens(0.7) ? 2 : random.number(in: 1..<4)
             return .produce(
                 partition, transaction: transaction, first: written[partition, default: 0],
-                count: random.number(in: 1..<4), sequence: sequences[partition, default: 0])
+                count: count, sequence: sequences[partition, default: 0])
         case .idle, .dead: return nil
         }
     }

@@ -42,10 +42,12 @@ final class SimulatedPeers: PeerNetwork, @unchecked Sendable {
         if line.purpose.isExclusive, slot.current?.isAwaitingReply == true { slot.current?.close() }
         let connection = slot.connection(to: address)
         connection.check = PeerCheck(of: line.end, clusterID: clusterID)
-        let delayMs: Int64 = stage.state.withLock { $0.metadataDelaysMs[origin.machine ?? -1] ?? 0 }
-        if delayMs > 0, line.purpose == .quorum, request is FetchRequest {
+        if line.purpose == .quorum, request is FetchRequest {
             return connection.send(EncodedRequest(request) { $0 }, timeoutMs: timeoutMs) {
                 [stage, origin] result in
+                let machine: Int = origin.machine ?? -1
+                let delayMs: Int64 = stage.state.withLock { $0.metadataDelaysMs[machine] ?? 0 }
+                guard delayMs > 0 else { return completion(result) }
                 stage.add(origin.event { _ in completion(result) }, after: delayMs * 1_000)
             }
         }

@@ -9,14 +9,11 @@ internal import Syscalls
 
 /// Three nodes with only transactional producers, most of which keep their epoch as librdkafka does.
 ///
-/// Their partitions move and change leaders all the time, their connections break, and markers have ``Races``. One node
-/// at a time learns late that it was replaced. Two seeds in three also have the faults of a ``ClusterWorld``.
+/// Their partitions move and change leaders all the time, their connections break, and markers have ``Races``. Some
+/// leaders learn late that they were replaced. Two seeds in three also have the faults of a ``ClusterWorld``.
 package final class MarkerWorld: SeededWorld {
     private let world: ClusterWorld
     private let hasFaults: Bool
-    private var lateNode: ClusterNode?
-    /// The partitions of the batches whose answers were lost in the last moment.
-    private var unanswered: [TopicPartition] = []
     private var lateLeaderCount: Int = 0
 
     /// Long enough for an abort and a new transaction, and shorter than a voter waits for its leader.
@@ -51,10 +48,9 @@ package final class MarkerWorld: SeededWorld {
             for _ in 0..<world.random.number(in: 1..<12) {
                 try world.pass(25)
                 try takeFromCoordinator(world.random.pick(clients.topics.partitions))
-                try replaceLateLeaders()
+                try replaceLeadersUnnoticed()
                 loseAnswersToBatches()
             }
-            if world.random.happens(0.1) { changeLateNode() }
             if hasFaults, world.random.happens(0.5) { world.causeFaults() }
             try world.continueTransactions()
             try move(world.random.pick(clients.topics.partitions))
@@ -84,33 +80,25 @@ package final class MarkerWorld: SeededWorld {
 
     /// Breaks connections on which a batch is unanswered, so that its producer may abort while the batch is stored.
     private func loseAnswersToBatches() {
-        for producer in world.transactions?.producers ?? [] {
-            guard case .produce(let partition, _, _, _, _) = producer.call?.request,
-                world.random.happens(0.3)
-            else { continue }
+        for producer in world.transactions?.producers ?? []
+        where producer.isProducing && world.random.happens(0.3) {
             producer.disconnect()
-            unanswered.append(partition)
         }
     }
 
-    private func changeLateNode() {
-        let node: ClusterNode? = world.random.happens(0.7) ? world.random.pick(world.nodes) : nil
-        lateNode = node
-        world.note("the metadata of \(node?.name ?? "no node") is late")
-        world.stage.state.withLock {
-            $0.metadataDelaysMs = node.map { [$0.index: Self.lateMs] } ?? [:]
-        }
-    }
-
-    /// Takes the partitions with lost answers from the late node, so that it misses the markers of their aborts.
-    private func replaceLateLeaders() throws {
-        for partition in exchange(&unanswered, with: []) {
-            guard let state = state(of: partition), state.leader == lateNode?.id,
-                state.isr.count > 1
+    /// Takes each partition with a lost answer from its leader, which learns that only after the abort that follows.
+    private func replaceLeadersUnnoticed() throws {
+        var delays: [Int: Int64] = [:]
+        for producer in world.transactions?.producers ?? [] {
+            guard let partition = producer.unanswered.take(), let state = state(of: partition),
+                state.isr.count > 1, let leader = world.node(withID: state.leader),
+                leader !== world.activeController
             else { continue }
             lateLeaderCount += 1
+            delays[leader.index] = Self.lateMs
             try move(partition, to: state.isr.filter { $0 != state.leader } + [state.leader])
         }
+        world.stage.state.withLock { [delays] in $0.metadataDelaysMs = delays }
     }
 
     private func state(of partition: TopicPartition) -> PartitionImage? {

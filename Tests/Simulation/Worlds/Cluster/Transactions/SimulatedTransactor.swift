@@ -20,6 +20,8 @@ final class SimulatedTransactor: @unchecked Sendable {
     /// The answers to the requests of the call that is under way; nil for one that has failed.
     private var answers: [TransactionAnswer?] = []
     private var isStopping = false
+    /// The partition of the last batch whose acknowledgement it has missed; the world takes it.
+    var unanswered: TopicPartition?
 
     init(
         _ number: Int, _ transactionalID: String, _ random: inout SeededGenerator,
@@ -47,6 +49,9 @@ final class SimulatedTransactor: @unchecked Sendable {
 
     /// What it waits for, if it does.
     var call: TransactionCall? { isDone ? nil : client.outstanding }
+
+    /// Whether it waits for the answer to a batch.
+    var isProducing: Bool { if case .produce = call?.request { true } else { false } }
 
     /// Begins no more transactions.
     func stop() { isStopping = true }
@@ -104,12 +109,28 @@ final class SimulatedTransactor: @unchecked Sendable {
 
     private func conclude(_ call: TransactionCall) {
         guard !answers.contains(where: { $0 == nil }) else { return giveUp(call) }
-        checkers.take(TransactionAnswer(of: answers.compactMap { $0 }), to: call, by: &client)
+        let answer: TransactionAnswer = TransactionAnswer(of: answers.compactMap { $0 })
+        if client.keepsEpoch, case .done = answer,
+            case .produce(let partition, _, _, _, _) = call.request,
+            stage.draw({ $0.happens(0.15) })
+        {
+            return abort(missingAnswerOf: partition)
+        }
+        checkers.take(answer, to: call, by: &client)
         guard client.mustAskAgain else {
             return stage.later(within: 500..<100_000) { [self] in ask() }
         }
         client.mustAskAgain = false
         client.keepsEpoch ? giveUp(call) : findLeader(for: call)
+    }
+
+    /// Aborts as if the acknowledgement of a committed batch had been lost, so that the next batch has its sequence.
+    private func abort(missingAnswerOf partition: TopicPartition) {
+        unanswered = partition
+        stage.later(within: 30_000..<60_000) { [self] in
+            client.giveUp()
+            ask()
+        }
     }
 
     /// Sends a call again that has not succeeded, or aborts the transaction.
