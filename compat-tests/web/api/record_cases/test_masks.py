@@ -10,7 +10,9 @@ from lib.lookups import indexed
 from lib.records import column, create, event, read_all, register, request, write
 
 SETTINGS = ["strom.api.masked.fields=pay*:value.card.number,pay*:key,headers.authorization,"
-            "ill*:value.sick,branch*:value.pay.shop.Card,branch*:value.payload"]
+            "ill*:value.sick,branch*:value.pay.shop.Card,branch*:value.payload",
+            # Some records are stamped 1970, and a slow run lasts until the first round of retention.
+            "log.retention.ms=-1"]
 
 
 def fill(api, topic, secret):
