@@ -1,3 +1,4 @@
+import ClusterMetadata
 import EventLoop
 import KafkaProtocol
 import LogEngine
