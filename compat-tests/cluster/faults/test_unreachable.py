@@ -81,6 +81,16 @@ def test_the_controller_is_the_second_witness_against_a_broker_with_one_follower
             assert write(follower, name, b"after") > 0
 
 
+def test_another_broker_is_the_second_witness_if_the_controller_is_the_only_follower() -> None:
+    with FaultyCluster(3, PATIENT, voter_count=1) as cluster:
+        controller, _, lost = cluster.nodes
+        name: str = create([lost, controller])
+        until(lambda: write(lost, name, b"before") >= 0, "the first record")
+        cluster.links.block_calls((1, 3), (2, 3))
+        await_leader(controller, name, lambda leader: leader == controller.number)
+        assert write(controller, name, b"after") > 0
+
+
 def test_the_status_names_a_leader_that_refuses_the_connections_of_its_follower() -> None:
     with FaultyCluster(3, PATIENT, has_separate_controller=True) as cluster:
         _, leader, follower = cluster.nodes

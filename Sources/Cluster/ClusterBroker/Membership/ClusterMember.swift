@@ -37,6 +37,7 @@ final class ClusterMember: Sendable {
         var peers: PeerReport = PeerReport()
         /// What the last heartbeat has said of other brokers.
         var reportedPeers: PeerReport = PeerReport()
+        var silentToController: [Int32] = []
         /// Until then heartbeats say nothing of other brokers.
         var reportsPeersFrom: Instant?
         var metadata = MetadataLag()
@@ -194,6 +195,9 @@ final class ClusterMember: Sendable {
         defer { reportPeers() }
         return state.withLock { exchange(&$0.peers.silent, with: silent) } != silent
     }
+
+    /// The brokers that did not answer the controller when it last answered a heartbeat.
+    var silentToController: [Int32] { state.withLock { $0.silentToController } }
 
     /// Makes this node report no other broker for a session.
     func withholdReports(forSessionFrom now: Instant) {
@@ -415,7 +419,10 @@ final class ClusterMember: Sendable {
             }
             doubt.confirm(heartbeatSentAt: sentAt)
             let now = clock()
-            state.withLock { $0.answeredAt = now }
+            state.withLock { state in
+                state.answeredAt = now
+                state.silentToController = response.silentBrokers
+            }
             noteOfflineReported(heartbeat.offlineLogDirs.count)
             let disks: DiskWatch? = state.withLock { $0.disks }
             let committed: Offset = Offset(rawValue: response.metadataOffset)

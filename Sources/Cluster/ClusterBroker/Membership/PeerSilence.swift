@@ -10,8 +10,8 @@ import Syscalls
 ///
 /// A leader from which this node copies *owes an answer*, and only an answer shows that it serves: a broker that nobody
 /// can reach, or whose event loops hang, still sends its own fetches. Those excuse it for twice the timeout, because a
-/// broker that is merely busy looks the same at first. An accused broker owes the controller an answer in the same way,
-/// because it may have only one follower, and a verdict takes two witnesses.
+/// broker that is merely busy looks the same at first. A verdict takes two witnesses, and a broker may have only one
+/// follower. So one that a broker accuses owes the controller an answer too, and one that the controller accuses owes all brokers one.
 struct PeerSilence: Sendable {
     private struct Peer {
         /// Its registration when the rounds began.
@@ -64,7 +64,7 @@ struct PeerSilence: Sendable {
     /// When ``beginRounds(in:at:)`` has something to do; nil while no broker is watched.
     var deadline: Instant? { peers.values.lazy.map(\.due).min() }
 
-    /// Notes the leaders from which this node copies now, and the brokers that others accuse before this controller.
+    /// Notes the leaders from which this node copies now, and the brokers for which it is asked to be a witness.
     ///
     /// A former leader whose answer is overdue still owes it, so a broker that is held out is probed until it answers.
     /// An accused one owes nothing once the accusation ends, because a separate controller may never be able to call it.

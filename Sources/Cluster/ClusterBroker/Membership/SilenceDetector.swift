@@ -49,7 +49,15 @@ package final class SilenceDetector: Sendable {
                     core.member.withholdReports(forSessionFrom: round.now)
                 }
                 let leaders: Set<Int32> = core.fetchers.leaders
-                let accused: Set<Int32> = core.controller.accusedBrokers.subtracting([core.nodeID])
+                // A fenced broker needs no witness, and the controller has no need of its own word.
+                let named: [Int32] =
+                    core.controller.isActive
+                    ? []
+                    : core.member.silentToController.filter {
+                        core.image.brokers[$0]?.isFenced == false
+                    }
+                let accused: Set<Int32> = core.controller.accusedBrokers.union(named)
+                    .subtracting([core.nodeID])
                 core.silence.peers.withLock {
                     $0.expectAnswers(of: leaders, accused: accused, at: round.now)
                 }

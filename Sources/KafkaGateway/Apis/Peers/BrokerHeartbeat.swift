@@ -7,7 +7,7 @@ package import KafkaProtocol
 /// BrokerHeartbeat (key 63): a broker says that it is alive, and learns how it takes part (KIP-631).
 ///
 /// - v1: data directories that have failed (KIP-858); in tags of Strom's own, those that are full, hang or are slow,
-///   and the brokers that are silent or slow
+///   and the brokers that are silent or slow; the response names those that are silent to the controller
 /// - v2: data directories that are cordoned (KIP-1066)
 package enum BrokerHeartbeat: Api {
     package static let key = ApiKey.brokerHeartbeat
@@ -32,6 +32,7 @@ package enum BrokerHeartbeat: Api {
             var response: BrokerHeartbeatResponse = .init(
                 isCaughtUp: decision.value.isCaughtUp, isFenced: decision.value.isFenced,
                 shouldShutDown: decision.value.mayEnd)
+            response.silentBrokers = context.broker.silence.silentBrokers.sorted()
             if heartbeat.disks != .sound { response.metadataOffset = decision.offset.rawValue }
             return AwaitedImage.outcome(
                 response, at: decision.offset, late: refusal(.requestTimedOut), in: context)

@@ -15,16 +15,19 @@ package struct BrokerHeartbeatResponse: ResponseMessage {
     package var shouldShutDown: Bool = false
     /// In versions 1+.
     package var metadataOffset: Int64 = -1
+    /// In versions 1+.
+    package var silentBrokers: [Int32] = []
 
     package init() {}
 
-    package init(throttleTimeMs: Int32 = 0, errorCode: Int16 = 0, isCaughtUp: Bool = false, isFenced: Bool = true, shouldShutDown: Bool = false, metadataOffset: Int64 = -1) {
+    package init(throttleTimeMs: Int32 = 0, errorCode: Int16 = 0, isCaughtUp: Bool = false, isFenced: Bool = true, shouldShutDown: Bool = false, metadataOffset: Int64 = -1, silentBrokers: [Int32] = []) {
         self.throttleTimeMs = throttleTimeMs
         self.errorCode = errorCode
         self.isCaughtUp = isCaughtUp
         self.isFenced = isFenced
         self.shouldShutDown = shouldShutDown
         self.metadataOffset = metadataOffset
+        self.silentBrokers = silentBrokers
     }
 
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
@@ -37,6 +40,7 @@ package struct BrokerHeartbeatResponse: ResponseMessage {
         while let tag = reader.next(&tags) {
             switch tag {
             case 10050 where version >= 1: metadataOffset = reader.int64()
+            case 10055 where version >= 1: silentBrokers = reader.int32s(true)
             default: break
             }
         }
@@ -52,6 +56,11 @@ package struct BrokerHeartbeatResponse: ResponseMessage {
         if version >= 1, metadataOffset != -1 {
             writer.begin(10050, &tags)
             writer.int64(metadataOffset)
+            writer.end(&tags)
+        }
+        if version >= 1, !silentBrokers.isEmpty {
+            writer.begin(10055, &tags)
+            writer.int32s(silentBrokers, true)
             writer.end(&tags)
         }
     }
