@@ -282,21 +282,23 @@ def test_a_search_by_time_runs_on_a_worker():
 SLOW_PATTERN = "(.*a){1000}"
 
 
-def test_the_pattern_of_transactions_runs_on_a_worker_until_the_timeout():
+def test_the_pattern_of_transactions_runs_on_a_worker_for_a_short_time():
     def register(connection: Connection, name: str) -> None:
         connection.call("FindCoordinator", 1, {"Key": name, "KeyType": 1})
         while connection.call("InitProducerId", 1, {"TransactionalId": name, "TransactionTimeoutMs": 60_000})["ErrorCode"] != 0:
             connection.call("FindCoordinator", 1, {"Key": name, "KeyType": 1})
 
-    with client("request.timeout.ms=500", "transaction.state.log.num.partitions=1") as connection:
+    with client("transaction.state.log.num.partitions=1") as connection:
         register(connection, "a" * 1000)
         register(connection, "b")
         answer = connection.on_worker("ListTransactions", 2, {"TransactionalIdPattern": SLOW_PATTERN})
         assert [row["TransactionalId"] for row in answer["TransactionStates"]] == ["a" * 1000]
         for number in range(300):
             register(connection, "a" * 10_000 + str(number))
+        before = connection.cpu_seconds()
         answer = connection.on_worker("ListTransactions", 2, {"TransactionalIdPattern": SLOW_PATTERN})
         assert (answer["ErrorCode"], answer["TransactionStates"]) == (REQUEST_TIMED_OUT, [])
+        assert connection.cpu_seconds() - before < 5
 
 
 def test_the_patterns_of_client_metrics_run_on_workers():

@@ -1,7 +1,6 @@
 import ClusterBroker
 import ClusterMetadata
 import ClusterTransactions
-import Configuration
 package import KafkaMessages
 package import KafkaProtocol
 import Syscalls
@@ -41,19 +40,21 @@ package enum ListTransactions: Api {
         return .reply(context.reply(response))
     }
 
-    /// Returns nil after `request.timeout.ms`, because a large pattern and long ids could keep a worker for hours.
+    /// A large pattern and long ids could take hours, and other requests and a stop would wait for the worker.
+    private static let maxSearchMs: Int64 = 2000
+
+    /// Returns nil if the search has taken too long.
     private static func found(
         _ wanted: borrowing Wanted, in context: RequestContext
     ) throws(TransactionError) -> [ListTransactionsResponse.TransactionStates]? {
         let clock: @Sendable () -> Instant = context.broker.core.clock
-        let end: Instant = clock().advanced(
-            byMilliseconds: context.loop.configuration.requests.timeoutMs)
+        let end: Instant = clock().advanced(byMilliseconds: maxSearchMs)
         var isLate: Bool = false
         var rows: [ListTransactionsResponse.TransactionStates] = []
         for transactions in context.broker.transactions.all {
             do throws(TransactionError) {
                 rows += try transactions.list { id, transaction in
-                    isLate = isLate || clock() > end
+                    isLate = isLate || wanted.hasPattern && clock() > end
                     return !isLate && wanted.contains(id, transaction)
                 }.map(row)
             } catch .notCoordinator {
@@ -83,6 +84,7 @@ private struct Wanted: ~Copyable {
     private let durationMs: Int64
     private let expression: RegularExpression?
     private let now: Timestamp
+    let hasPattern: Bool
 
     /// nil where the pattern cannot be read.
     init?(_ request: ListTransactionsRequest, now: Timestamp) {
@@ -91,7 +93,8 @@ private struct Wanted: ~Copyable {
         durationMs = request.durationFilter
         self.now = now
         let pattern = request.transactionalIdPattern ?? ""
-        guard !pattern.isEmpty else {
+        hasPattern = !pattern.isEmpty
+        guard hasPattern else {
             expression = nil
             return
         }
