@@ -174,12 +174,14 @@ extension ClusterOverview {
         }
         let down = nodes.filter(\.isAbsent).map { "\($0.id)" }
         let names = down.joined(separator: ", ")
-        let cause =
+        let cause: String =
             down.isEmpty
-            ? "" : down.count == 1 ? "node \(names) is down, and " : "nodes \(names) are down, and "
+            ? "no node leads, or the node that was asked gets no answer from the leader"
+            : "\(down.count == 1 ? "node \(names) is" : "nodes \(names) are") down, and no node leads"
+        let first: String = down.isEmpty ? "Ask another node." : "Start the nodes that are down."
         return ClusterProblem(
-            node: nil, sentence: "\(cause)no node leads: topics and settings cannot be changed",
-            advice: "Start the nodes that are down. A majority of the voters must run and reach "
+            node: nil, sentence: "\(cause): topics and settings cannot be changed",
+            advice: "\(first) A majority of the voters must run and reach "
                 + "each other. If a majority has lost its metadata, stop a node that still has it "
                 + "and run `strom cluster recover` there. That loses the changes which it lacks.")
     }
