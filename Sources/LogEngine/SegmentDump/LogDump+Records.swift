@@ -37,7 +37,8 @@ extension DumpedRecord {
         key = record.key?.array
         value = record.value?.array
         headers = Self.headers(of: record)
-        control = header.isControl ? Self.control(key ?? []) : nil
+        let kind: String? = header.isControl ? Self.control(key ?? []) : nil
+        control = kind == "commit" && !header.hasProducerID ? "probe" : kind
     }
 
     private static func headers(

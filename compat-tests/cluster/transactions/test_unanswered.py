@@ -6,7 +6,9 @@ to the next records, in the same epoch. The broker must not take those for repea
 
 import functools
 import itertools
+import json
 import signal
+import subprocess
 from collections.abc import Callable, Iterator, Sequence
 from typing import NamedTuple
 
@@ -14,6 +16,7 @@ import pytest
 from conformance.lib import wire
 from lib.clients import PATIENCE
 from lib.cluster import until
+from lib.strom import binary
 
 from . import puppets
 from .puppets import Puppet
@@ -205,3 +208,17 @@ def test_true_retries(story: Story) -> None:
     story.tap.open()
     story.producer.do("send later", "commit")
     assert story.committed() == ["earlier", *values, "later"]
+
+
+@pytest.mark.parametrize("change", ["same_leader"])
+@pytest.mark.parametrize("client", ["usual"])
+def test_a_true_retry_leaves_a_probe_that_the_dump_tells_from_a_commit(story: Story) -> None:
+    def controls() -> list[str]:
+        lines: bytes = subprocess.check_output([binary(), "log", "dump", "--json", f"{story.cluster.node(3).data}/{story.topic}-0"])
+        return [row["control"] for row in map(json.loads, lines.splitlines()) if "control" in row]
+
+    story.lose_answers([1])
+    story.tap.open()
+    story.producer.do("flush", "abort")
+    until(lambda: "abort" in controls(), "the marker in the follower's segment", PATIENCE, 0.2)
+    assert set(controls()) == {"probe", "abort"}
