@@ -80,9 +80,10 @@ package struct Broker {
         // With two threads at least, one slow request does not hold up the others.
         let threads: Int = max(LoopContext.loops(of: startup.configuration), 2)
         workers = WorkQueue(name: "strom-requests", .urgent(threads: threads), execution: .threads)
+        let faults: FaultTable = FaultTable(of: broker)
         let gateway = try Self.gateway(
             broker, startup, listeners + relayListeners, tokens, quotas, changes.hooks, diagnostics,
-            workers,
+            workers, faults,
             lostVoters: LostVoters.load(from: directories.first.path))
         descriptors.follow(gateway.connections)
         try starting { () throws(Errno) in try gateway.start() }
@@ -102,7 +103,7 @@ package struct Broker {
             quotas.charge(amount, to: quota, now: .now())
         }
         access.serveKeyAudits(of: broker.core, version: Version.number)
-        admin = try AdminListener(on: adminAddresses, pages, access, logins, startup)
+        admin = try AdminListener(on: adminAddresses, pages, access, logins, faults, startup)
         watch.wait(for: "this node to answer at its advertised address")
         if !broker.isServing, startup.isJoining { try checkAddress(startup.configuration) }
         while true {
@@ -346,7 +347,7 @@ extension Broker {
     private static func gateway(
         _ broker: LocalBroker, _ startup: Startup, _ listeners: [BoundListener],
         _ tokens: TokenVerifiers, _ quotas: QuotaLedger, _ security: SecurityHooks,
-        _ diagnostics: Diagnostics, _ workers: WorkQueue,
+        _ diagnostics: Diagnostics, _ workers: WorkQueue, _ faults: FaultTable,
         lostVoters: [Int32: Int64]
     ) throws(Failure) -> Gateway {
         let configuration = startup.configuration
@@ -355,7 +356,6 @@ extension Broker {
             configuration, memory: broker.memory, random: SystemRandomNumberGenerator())
         let log = logs.log("network")
         let warnings = ClientWarnings(log)
-        let faults: FaultTable = FaultTable()
         let principal = NodePrincipal.find(configuration, listeners, log)
         let table: ApiTable = startup.isTesting ? .withServices.withFaults : .withServices
         return try starting { () throws(Errno) in

@@ -36,7 +36,7 @@ struct StromTests {
         profile show, cluster status, cluster info, cluster quorum, cluster log-dirs, cluster api-versions, \
         cluster features, config describe, user list, acl list, quota list, storage random-uuid, migrate check, \
         migrate status, log dump, log check, tier status, tier test, tier verify, lake status, lake verify, \
-        perf produce, perf consume, fault list, fault wait, debug bundle
+        perf produce, perf consume, fault list, fault wait, debug bundle, group wait, topic wait
         """.split(separator: ", ").map(String.init))
 
     @Test func `every command that changes something has the shared option for a dry run`() {

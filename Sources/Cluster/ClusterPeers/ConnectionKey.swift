@@ -69,6 +69,8 @@ package struct ConnectionKey: Hashable, Sendable {
         case copies
         /// Fetches of partitions that this broker follows: one at a time, as for ``quorum``.
         case replication(Int)
+        /// The counts of the faults of `strom serve --testing`.
+        case faults
         /// Changes of schemas, for the leader of `_schemas`.
         case schemaChanges
         /// Questions of the schema registry. They do not wait for changes.
@@ -94,7 +96,7 @@ package struct ConnectionKey: Hashable, Sendable {
                 .shareLag,
                 .deadLetters, .heartbeats, .incarnation, .groupOffsets,
                 .brokerProbe, .liveness, .leaders, .copies, .schemaChanges, .schemaQuestions, .lake,
-                .relay:
+                .relay, .faults:
                 false
             }
         }

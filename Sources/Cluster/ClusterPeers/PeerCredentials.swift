@@ -33,7 +33,7 @@ package struct PeerCredentials: Sendable {
             .deadLetters,
             .replication, .liveness, .leaders,
             .groupOffsets, .copies, .schemaChanges,
-            .schemaQuestions, .lake, .relay, .derivation:
+            .schemaQuestions, .lake, .relay, .derivation, .faults:
             withToken(changed.brokers ?? brokers, brokerToken)
         case .brokerProbe: nil
         }

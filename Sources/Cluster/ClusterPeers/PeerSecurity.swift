@@ -39,7 +39,7 @@ struct ConnectionSecurity {
                 .deadLetters,
                 .replication,
                 .liveness, .leaders, .groupOffsets, .copies, .schemaChanges,
-                .schemaQuestions, .lake, .relay, .derivation:
+                .schemaQuestions, .lake, .relay, .derivation, .faults:
                 security.brokers
             case .brokerProbe(let usesTLS): usesTLS ? security.brokers ?? security.quorum : nil
             }

@@ -85,6 +85,9 @@ package final class ConnectionInfo {
     package var waitCount: Int = 0
     /// The fetch session of the follower that replicates over this connection.
     var copied: CopiedPartitions?
+    /// With `--testing`: what the faults make of the request that is to begin, and where its fetches are noted.
+    var faultChoice: FaultChoice?
+    var fetching: FetchingConnections.Ticket?
     /// The partitions of the consumer's last fetch, between two fetches.
     var fetched: FetchedPartitions?
     /// What the next fetch will watch if it names the same partitions.

@@ -33,10 +33,14 @@ extension CoordinatorApi where Request.Response: CodedResponse {
 extension OffsetCommit: CoordinatorApi {
     static var namesTopics: Bool { true }
 
-    static func topics(of request: OffsetCommitRequest, in context: RequestContext)
-        -> [RequestedTopic]
+    static func partitions(of request: OffsetCommitRequest, in context: RequestContext)
+        -> [RequestedPartition]
     {
-        request.topics.map { RequestedTopic($0.name, or: $0.topicId) }
+        request.topics.flatMap { topic in
+            topic.partitions.map {
+                (RequestedTopic(topic.name, or: topic.topicId), $0.partitionIndex)
+            }
+        }
     }
 
     static func refusal(of request: OffsetCommitRequest, _ code: ErrorCode) -> OffsetCommitResponse
@@ -52,10 +56,14 @@ extension OffsetCommit: CoordinatorApi {
 extension TxnOffsetCommit: CoordinatorApi {
     static var namesTopics: Bool { true }
 
-    static func topics(of request: TxnOffsetCommitRequest, in context: RequestContext)
-        -> [RequestedTopic]
+    static func partitions(of request: TxnOffsetCommitRequest, in context: RequestContext)
+        -> [RequestedPartition]
     {
-        request.topics.map { RequestedTopic($0.name, or: $0.topicId) }
+        request.topics.flatMap { topic in
+            topic.partitions.map {
+                (RequestedTopic(topic.name, or: topic.topicId), $0.partitionIndex)
+            }
+        }
     }
 
     static func refusal(of request: TxnOffsetCommitRequest, _ code: ErrorCode)

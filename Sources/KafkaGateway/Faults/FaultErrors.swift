@@ -15,7 +15,7 @@ enum FaultErrors {
     static let ofProduce: [Row] = [
         (.notEnoughReplicas, .never), (.messageTooLarge, .never), (.corruptMessage, .never),
         (.requestTimedOut, .always), (.notEnoughReplicasAfterAppend, .always),
-        (.notLeaderOrFollower, .either),
+        (.notLeaderOrFollower, .either), (.invalidRecord, .never), (.kafkaStorageError, .either),
     ]
 
     static let ofCoordinators: [Row] = [
@@ -53,6 +53,11 @@ enum FaultErrors {
         case .producerFenced, .invalidProducerEpoch:
             "fence the producer with `strom txn abort --fence`"
         case .offsetOutOfRange: "delete the records with `strom topic delete-records`"
+        case .topicAuthorizationFailed, .groupAuthorizationFailed,
+            .transactionalIdAuthorizationFailed, .clusterAuthorizationFailed:
+            "revoke the permission with `strom acl delete`"
+        case .unknownTopicOrPartition, .unknownTopicId: "delete the topic with `strom topic delete`"
+        case .invalidTxnState: "abort the transaction with `strom txn abort`"
         case .outOfOrderSequenceNumber:
             "refuse an earlier batch with NOT_ENOUGH_REPLICAS while later ones are in flight"
         default: nil

@@ -1,3 +1,4 @@
+package import ClusterBroker
 import KafkaMessages
 import KafkaProtocol
 import Syscalls
@@ -7,14 +8,21 @@ import Syscalls
 /// A fault first *takes* a request, when that begins. It *hits* when the client can notice it, which for a lost or held
 /// response is only when that is finished. A fault that is cleared in between does nothing.
 package final class FaultTable: Sendable {
-    private struct Entry {
+    struct Entry {
         let id: Int32
         let fault: Fault
-        var matchCount: Int = 0
-        var takenCount: Int = 0
+        var counts: FaultCounts = FaultCounts()
         var hitCount: Int64 = 0
-        /// An answer releases a held response.
-        var held: [Answer<Bool>] = []
+        var held: [Hold] = []
+    }
+
+    /// A response that a fault holds.
+    final class Hold: Sendable {
+        let release: @Sendable () -> Void
+
+        init(release: @escaping @Sendable () -> Void) {
+            self.release = release
+        }
     }
 
     private struct State {
@@ -23,16 +31,14 @@ package final class FaultTable: Sendable {
         var lastID: Int32 = 0
     }
 
-    /// What the faults have made of a request.
-    struct Choice {
-        /// The faults that have counted it.
-        fileprivate var counted: [Int32] = []
-        fileprivate(set) var taken: (id: Int32, fault: Fault)?
-    }
-
+    /// Nil where no other broker has the faults, as in the tests of single APIs.
+    let broker: LocalBroker?
+    let readers: FetchingConnections = FetchingConnections()
     private let state: Lock<State> = Lock(State())
 
-    package init() {}
+    package init(of broker: LocalBroker? = nil) {
+        self.broker = broker
+    }
 
     // MARK: Commands
 
@@ -62,72 +68,50 @@ package final class FaultTable: Sendable {
             defer { state.entries.removeAll { id == nil || $0.id == id } }
             return state.entries.filter { id == nil || $0.id == id }
         }
-        for release in removed.flatMap(\.held) { release.give(true) }
+        for hold in removed.flatMap(\.held) { hold.release() }
         return removed.map(Self.row)
     }
 
     private static func row(of entry: Entry) -> ControlFaultsResponse.Faults {
         ControlFaultsResponse.Faults(
-            id: entry.id, api: "\(entry.fault.api)", kind: entry.fault.kind,
+            id: entry.id, api: entry.fault.apiName, kind: entry.fault.kind,
             topic: entry.fault.topic, group: entry.fault.group, clientId: entry.fault.clientID,
-            hits: entry.hitCount, held: Int32(clamping: entry.held.count))
+            hits: entry.hitCount, held: Int32(clamping: entry.held.count),
+            partition: entry.fault.partition ?? -1)
     }
 
     // MARK: Requests
 
-    /// Lets the faults that match count a request, the oldest first, until one takes it.
-    func choose(for api: ApiKey, matching matches: (Fault) -> Bool) -> Choice {
-        // `matches` takes other locks.
-        let matching: [Int32] = state.withLock { $0.entries.filter { $0.fault.api == api } }
-            .filter { matches($0.fault) }.map(\.id)
-        var choice: Choice = Choice()
-        for id in matching where choice.taken == nil {
-            change(id) { entry in
-                guard entry.takenCount < entry.fault.times else { return }
-                entry.matchCount += 1
-                choice.counted.append(id)
-                let number: Int = entry.matchCount - entry.fault.skip
-                guard number > 0, number.isMultiple(of: entry.fault.every) else { return }
-                entry.takenCount += 1
-                choice.taken = (id, entry.fault)
-            }
+    /// The faults of an API that can still take a request, the oldest first; nil stands for the schema registry.
+    func entries(of api: ApiKey?) -> [Entry] {
+        state.withLock { state in
+            state.entries.filter { $0.fault.api == api && $0.counts.isOpen(for: $0.fault) }
         }
-        return choice
     }
 
-    /// Forgets a request that will be begun again.
-    func undo(_ choice: Choice) {
-        for id in choice.counted { change(id) { $0.matchCount -= 1 } }
-        if let id = choice.taken?.id { giveBack(id) }
-    }
-
-    /// Lets a fault take another request, because the one that it took has ended before the hit.
-    func giveBack(_ id: Int32) {
-        change(id) { $0.takenCount -= 1 }
-    }
-
-    /// Counts a hit; `release` is given when the fault is cleared.
+    /// Counts a hit; `hold` is released when the fault is cleared.
     ///
     /// - Returns: false if the fault was cleared already.
     @discardableResult
-    func hit(_ id: Int32, holdingUntil release: Answer<Bool>? = nil) -> Bool {
+    func hit(_ id: Int32, holding hold: Hold? = nil) -> Bool {
         change(id) { entry in
             entry.hitCount += 1
-            if let release { entry.held.append(release) }
-        }
+            if let hold { entry.held.append(hold) }
+        } != nil
     }
 
     /// Notes that a response is held no longer.
-    func endHold(_ id: Int32, _ release: Answer<Bool>) {
-        change(id) { $0.held.removeAll { $0 === release } }
+    func end(_ hold: Hold, of id: Int32) {
+        change(id) { $0.held.removeAll { $0 === hold } }
     }
 
+    /// Returns the entry after the change; nil if the fault was cleared.
     @discardableResult
-    private func change(_ id: Int32, _ body: (inout Entry) -> Void) -> Bool {
+    func change(_ id: Int32, _ body: (inout Entry) -> Void) -> Entry? {
         state.withLock { state in
-            guard let index = state.entries.firstIndex(where: { $0.id == id }) else { return false }
+            guard let index = state.entries.firstIndex(where: { $0.id == id }) else { return nil }
             body(&state.entries[index])
-            return true
+            return state.entries[index]
         }
     }
 }

@@ -11,7 +11,7 @@ protocol FaultableApi: Api {
     /// The errors that a fault can give.
     static var errors: [FaultErrors.Row] { get }
 
-    static func topics(of request: Request, in context: RequestContext) -> [RequestedTopic]
+    static func partitions(of request: Request, in context: RequestContext) -> [RequestedPartition]
 
     static func groups(of request: Request) -> [String]
 
@@ -25,12 +25,14 @@ protocol FaultableApi: Api {
     ) -> Outcome
 }
 
+/// A partition as a request names it.
+typealias RequestedPartition = (topic: RequestedTopic, index: Int32)
+
 /// The error that a fault gives to a request.
 struct FaultError {
     let code: ErrorCode
     let isApplied: Bool
-    /// The topic to which the fault is limited.
-    let topic: String?
+    let fault: Fault
 
     /// Puts the error in the place of a success; a real error stays.
     func replace(_ errorCode: inout Int16) {
@@ -45,7 +47,10 @@ extension FaultableApi {
 
     static var errors: [FaultErrors.Row] { [] }
 
-    static func topics(of request: Request, in context: RequestContext) -> [RequestedTopic] { [] }
+    static func partitions(of request: Request, in context: RequestContext) -> [RequestedPartition]
+    {
+        []
+    }
 
     static func groups(of request: Request) -> [String] { [] }
 
@@ -82,20 +87,30 @@ extension RequestedTopic {
 extension Fetch: FaultableApi {
     static var namesTopics: Bool { true }
 
-    /// A request of a session also reads the topics that earlier ones have named.
-    static func topics(of request: FetchRequest, in context: RequestContext) -> [RequestedTopic] {
-        request.topics.map { RequestedTopic($0.topic, or: $0.topicId) }
-            + (request.sessionEpoch > 0 ? context.loop.sessions.topics(of: request.sessionId) : [])
+    /// A request of a session also reads the partitions that earlier ones have named.
+    static func partitions(of request: FetchRequest, in context: RequestContext)
+        -> [RequestedPartition]
+    {
+        let earlier: [FetchTarget] =
+            request.sessionEpoch > 0 ? context.loop.sessions.targets(of: request.sessionId) : []
+        return earlier.map { ($0.topic, $0.partition) }
+            + request.topics.flatMap { topic in
+                topic.partitions.map {
+                    (RequestedTopic(topic.topic, or: topic.topicId), $0.partition)
+                }
+            }
     }
 }
 
 extension ListOffsets: FaultableApi {
     static var namesTopics: Bool { true }
 
-    static func topics(of request: ListOffsetsRequest, in context: RequestContext)
-        -> [RequestedTopic]
+    static func partitions(of request: ListOffsetsRequest, in context: RequestContext)
+        -> [RequestedPartition]
     {
-        request.topics.map { .name($0.name) }
+        request.topics.flatMap { topic in
+            topic.partitions.map { (.name(topic.name), $0.partitionIndex) }
+        }
     }
 }
 

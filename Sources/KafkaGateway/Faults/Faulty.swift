@@ -1,6 +1,7 @@
 import ClusterMetadata
 import KafkaMessages
 import KafkaProtocol
+import LogEngine
 
 /// An API whose requests meet the faults of the ``FaultTable``, after their authorization.
 ///
@@ -28,27 +29,45 @@ enum Faulty<Served: FaultableApi>: Api {
     static func begin(
         _ request: Request, frame: inout MutableRawSpan, in context: RequestContext
     ) -> Outcome {
-        let faults: FaultTable = context.loop.faults
-        let choice: FaultTable.Choice = faults.choose(for: key) {
-            !context.connection.isFromStrom && matches(request, $0, context)
-        }
-        defer { if context.loop.memory.isPostponed { faults.undo(choice) } }
-        guard let (id, fault) = choice.taken else {
+        let connection: ConnectionInfo = context.connection
+        guard !connection.isFromStrom else {
             return beginAllowed(Served.self, request, &frame, context)
         }
-        switch fault.effect {
+        if key == .fetch { noteReader(of: request, context) }
+        let faults: FaultTable = context.loop.faults
+        let choice: FaultChoice =
+            connection.faultChoice
+            ?? FaultChoice(
+                among: faults.entries(of: key).filter { matches(request, $0.fault, context) },
+                of: faults)
+        connection.faultChoice = choice
+        guard choice.isMade else { return .later }
+        let outcome: Outcome = begin(request, meeting: choice.taken, &frame, context)
+        if !context.loop.memory.isPostponed { connection.faultChoice.take()?.use() }
+        return outcome
+    }
+
+    private static func begin(
+        _ request: Request, meeting taken: FaultTable.Entry?, _ frame: inout MutableRawSpan,
+        _ context: RequestContext
+    ) -> Outcome {
+        guard let taken else { return beginAllowed(Served.self, request, &frame, context) }
+        let faults: FaultTable = context.loop.faults
+        switch taken.fault.effect {
         case .loseRequest:
-            faults.hit(id)
+            faults.hit(taken.id)
             return .close(.fault)
         case .error(let code, let isApplied):
-            let error: FaultError = FaultError(code: code, isApplied: isApplied, topic: fault.topic)
+            let error: FaultError = FaultError(code: code, isApplied: isApplied, fault: taken.fault)
             let outcome: Outcome = Served.fail(request, with: error, frame: &frame, in: context)
-            if !context.loop.memory.isPostponed { faults.hit(id) }
+            if !context.loop.memory.isPostponed { faults.hit(taken.id) }
             return outcome
         case .loseResponse, .hold:
             let outcome: Outcome = beginAllowed(Served.self, request, &frame, context)
             guard !context.loop.memory.isPostponed else { return outcome }
-            return FaultyResponse.outcome(of: outcome, meeting: fault.effect, of: id, context.loop)
+            return FaultyResponse.outcome(
+                of: outcome, meeting: taken.fault.effect, of: taken.id, context.loop)
+        case .status: preconditionFailure("only the registry answers with a status")
         }
     }
 
@@ -57,19 +76,41 @@ enum Faulty<Served: FaultableApi>: Api {
     {
         if let client = fault.clientID, client != context.header.clientID { return false }
         if let group = fault.group, !Served.groups(of: request).contains(group) { return false }
-        if let topic = fault.topic,
-            !Served.topics(of: request, in: context).contains(where: { context.isTopic($0, topic) })
+        if fault.topic != nil,
+            !Served.partitions(of: request, in: context).contains(where: {
+                context.names($0, as: fault)
+            })
         {
             return false
         }
         return Served.canMeet(fault.effect, request)
     }
+
+    private static func noteReader(of request: Request, _ context: RequestContext) {
+        let names: Set<TopicPartition> = Set(
+            Served.partitions(of: request, in: context).compactMap { topic, index in
+                (try? context.loop.find(topic).get()).map {
+                    TopicPartition(topic: $0.name, partition: PartitionIndex(rawValue: index))
+                }
+            })
+        let ticket: FetchingConnections.Ticket =
+            context.connection.fetching ?? .init(of: context.loop.faults.readers)
+        context.connection.fetching = ticket
+        ticket.note(
+            names.map {
+                .init(
+                    clientId: context.header.clientID ?? "", topic: $0.topic,
+                    partition: $0.partition.rawValue)
+            })
+    }
 }
 
 extension RequestContext {
-    /// Whether a request means the topic with this name.
-    func isTopic(_ named: RequestedTopic, _ name: String) -> Bool {
-        named == .name(name) || (try? loop.find(named).get().name) == name
+    /// Whether a partition of a request is among those to which a fault is limited.
+    func names(_ named: RequestedPartition, as fault: Fault) -> Bool {
+        guard let name = fault.topic else { return true }
+        return named.index == fault.partition ?? named.index
+            && (named.topic == .name(name) || (try? loop.find(named.topic).get().name) == name)
     }
 
     /// Returns the context with a change of the response, which comes before that of the authorization.

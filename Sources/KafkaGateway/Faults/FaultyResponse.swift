@@ -35,11 +35,12 @@ struct FaultyResponse: WaitingDecorator {
             return faults.hit(id) ? .hangUp(.fault) : reply
         }
         let release: Answer<Bool> = Answer(to: loop)
-        guard faults.hit(id, holdingUntil: release) else { return reply }
+        let hold: FaultTable.Hold = FaultTable.Hold { release.give(true) }
+        guard faults.hit(id, holding: hold) else { return reply }
         isHeld = true
         waiting = Held(
             reply: reply, deadline: limitMs.map(loop.now.advanced) ?? .distantFuture,
-            release: release, end: { [faults, id] in faults.endHold(id, release) })
+            release: release, end: { [faults, id] in faults.end(hold, of: id) })
         return waiting.finish(in: loop)
     }
 

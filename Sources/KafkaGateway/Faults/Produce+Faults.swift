@@ -6,33 +6,39 @@ extension Produce: FaultableApi {
 
     static var errors: [FaultErrors.Row] { FaultErrors.ofProduce }
 
-    static func topics(of request: ProduceRequest, in context: RequestContext) -> [RequestedTopic] {
-        request.topicData.map { RequestedTopic($0, version: context.version) }
+    static func partitions(of request: ProduceRequest, in context: RequestContext)
+        -> [RequestedPartition]
+    {
+        request.topicData.flatMap { topic in
+            topic.partitionData.map { (RequestedTopic(topic, version: context.version), $0.index) }
+        }
     }
 
     /// With acks=0 there is no response, and only acks=all needs replicas or waits after the append.
     static func canMeet(_ effect: Fault.Effect, _ request: ProduceRequest) -> Bool {
         switch effect {
         case .loseRequest: true
+        case .status: false
         case .loseResponse, .hold: request.acks != 0
         case .error(let code, let isApplied):
             request.acks == -1 || !isApplied && code != .notEnoughReplicas
         }
     }
 
-    /// Fails the partitions of the fault's topic, and serves those of other topics.
+    /// Fails the partitions that the fault names, and serves the others.
     static func fail(
         _ request: ProduceRequest, with error: FaultError, frame: inout MutableRawSpan,
         in context: RequestContext
     ) -> Outcome {
-        let failing: [RequestedTopic] = topics(of: request, in: context).filter { named in
-            error.topic.map { context.isTopic(named, $0) } ?? true
+        let failing: [RequestedPartition] = partitions(of: request, in: context).filter {
+            context.names($0, as: error.fault)
         }
         guard !error.isApplied else {
             let amended: RequestContext = context.amending { (response: inout ProduceResponse) in
-                for (index, topic) in response.responses.enumerated()
-                where failing.contains(RequestedTopic(topic.name, or: topic.topicId)) {
-                    for place in topic.partitionResponses.indices {
+                for (index, topic) in response.responses.enumerated() {
+                    let named: RequestedTopic = RequestedTopic(topic.name, or: topic.topicId)
+                    for (place, entry) in topic.partitionResponses.enumerated()
+                    where failing.contains(where: { $0 == (named, entry.index) }) {
                         error.replace(
                             &response.responses[index].partitionResponses[place].errorCode)
                     }
@@ -44,14 +50,30 @@ extension Produce: FaultableApi {
         rest.topicData = []
         var refused: [ProduceResponse.Responses] = []
         for topic in request.topicData {
-            if failing.contains(RequestedTopic(topic, version: context.version)) {
-                refused.append(refuse(topic, error.code, frame.bytes, context))
-            } else {
-                rest.topicData.append(topic)
+            let named: RequestedTopic = RequestedTopic(topic, version: context.version)
+            var (failed, spared): (ProduceRequest.TopicData, ProduceRequest.TopicData) = (
+                topic, topic
+            )
+            failed.partitionData.removeAll { each in !failing.contains { $0 == (named, each.index) }
+            }
+            spared.partitionData.removeAll { each in failing.contains { $0 == (named, each.index) }
+            }
+            if !spared.partitionData.isEmpty { rest.topicData.append(spared) }
+            if !failed.partitionData.isEmpty {
+                refused.append(refuse(failed, error.code, frame.bytes, context))
             }
         }
         let amended: RequestContext = context.amending { (response: inout ProduceResponse) in
-            response.responses += refused
+            for topic in refused {
+                let place: Int? = response.responses.firstIndex {
+                    $0.name == topic.name && $0.topicId == topic.topicId
+                }
+                guard let place else {
+                    response.responses.append(topic)
+                    continue
+                }
+                response.responses[place].partitionResponses += topic.partitionResponses
+            }
         }
         let outcome: Outcome = beginAllowed(Self.self, rest, &frame, amended)
         // With acks=0, only the end of the connection can report an error.

@@ -29,11 +29,11 @@ final class FetchSession: Sendable {
     /// What it remembers.
     var size: Size { state.withLock { $0.size } }
 
-    /// The topic of each partition.
-    var topics: [RequestedTopic] {
+    /// Its partitions.
+    var targets: [FetchTarget] {
         var targets: [FetchTarget] = []
         state.withLock { $0.list(into: &targets) }
-        return targets.map(\.topic)
+        return targets
     }
 
     /// What a request of the session is about.

@@ -142,8 +142,8 @@ extension FetchSessions {
             ? .whole(sessionID: session.id) : .refused(.invalidFetchSessionEpoch)
     }
 
-    /// The topic of each partition of a session.
-    func topics(of id: Int32) -> [RequestedTopic] { table.withLock { $0[id] }?.topics ?? [] }
+    /// The partitions of a session.
+    func targets(of id: Int32) -> [FetchTarget] { table.withLock { $0[id] }?.targets ?? [] }
 
     /// Ends a session.
     package func close(_ id: Int32) {

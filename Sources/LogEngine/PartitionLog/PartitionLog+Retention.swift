@@ -38,10 +38,7 @@ extension PartitionLog {
         guard swap.compacted == nil else { return .done }
         let excess = countExcess(expired, before: min(highWatermark, kept))
         let isWholeLog = excess == closed.count && isActiveExcess(expired, highWatermark)
-        // Compaction skips the active segment, which no append closes in a quiet partition.
-        let isOverdue: Bool =
-            configuration.isCompacted && active?.isEmpty == false
-            && active?.age(at: now.rawValue, now: now) ?? 0 > configuration.maxCompactionLagMs
+        let isOverdue: Bool = isActiveOverdue(now: now)
         guard excess > 0 || isWholeLog || isOverdue else { return .done }
         // Only a segment whose name is on the disk may become the first one: otherwise a crash could
         // leave none, and with it forget where the log was.
@@ -53,6 +50,12 @@ extension PartitionLog {
         // it closes.
         try roll()
         return .awaitsSync
+    }
+
+    /// Whether the active segment must be closed for compaction, which skips it; no append does so in a quiet partition.
+    package func isActiveOverdue(now: Timestamp) -> Bool {
+        configuration.isCompacted && active?.isEmpty == false
+            && active?.age(at: now.rawValue, now: now) ?? 0 > configuration.maxCompactionLagMs
     }
 
     // MARK: What goes

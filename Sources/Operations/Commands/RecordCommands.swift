@@ -7,6 +7,7 @@ package enum RecordCommands {
     package static let data: [any ParsableCommand.Type] = [
         Produce.self, Consume.self, Get.self, TableCommand.self, SchemaCommand.self,
     ]
+    package static let wait: any ParsableCommand.Type = TopicWait.self
     package static let redrive: any ParsableCommand.Type = TopicRedrive.self
     package static let repairKeys: any ParsableCommand.Type = TopicRepairKeys.self
     package static let rescale: any ParsableCommand.Type = TopicRescale.self

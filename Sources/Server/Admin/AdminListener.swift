@@ -109,7 +109,7 @@ struct AdminListener {
     /// Begins to answer; nil without addresses.
     init?(
         on addresses: [Address], _ pages: AdminPages, _ access: ApiTransport,
-        _ logins: KafkaAuthenticator, _ startup: Startup
+        _ logins: KafkaAuthenticator, _ faults: FaultTable, _ startup: Startup
     ) throws(Failure) {
         guard !addresses.isEmpty else { return nil }
         let settings = startup.configuration.admin
@@ -131,7 +131,7 @@ struct AdminListener {
         sampler = try starting { () throws(Errno) in try pages.sampleHistory() }
         let routes = (pages.routes + (api?.routes ?? [])).filter {
             settings.services.contains($0.service)
-        }
+        }.map { startup.isTesting ? faults.applied(to: $0) : $0 }
         let users = AdminAuthenticator(startup)
         var login: RouteTable.Login?
         if !settings.metricsFollowClients { login = { users.principal($0) } }

@@ -65,7 +65,7 @@ def test_a_fenced_producer_cannot_commit(broker, c, topic, is_open):
         producer.commit_transaction(60)
 
 
-def test_leaders_move_and_each_broker_of_a_cluster_counts_for_itself():
+def test_leaders_move_and_a_fault_is_on_all_brokers_or_on_one():
     with cluster_for_tests(3) as cluster:
         first = cluster.nodes[0]
         with link(first) as c:
@@ -80,7 +80,7 @@ def test_leaders_move_and_each_broker_of_a_cluster_counts_for_itself():
 
         # Followers meet no fault, or the records would not be committed.
         add(first, "Fetch hold --times all")
-        everywhere = add(first, "Produce lose-response")
+        everywhere = add(first, "Produce lose-response --times 3")
         for choice in "2", "next", "next":
             with link(cluster.node(elect(choice))) as c, pytest.raises(Closed):
                 c.produce(topic, [b"a"])

@@ -1,6 +1,7 @@
 import ClusterMetadata
-import ClusterReplication
+package import ClusterReplication
 import Configuration
+import KafkaProtocol
 import LogEngine
 package import Syscalls
 import Telemetry
@@ -19,6 +20,8 @@ private struct Cleaning {
     var isCheckpointDue = false
     /// Whether a thread is to look for work before its time, as when the gate has opened.
     var isWoken: Bool = false
+    /// The logs that a test wants compacted whatever their dirty ratio, and up to where.
+    var requested: [TopicPartition: Offset] = [:]
 }
 
 /// Schedules log compaction: each cleaner thread picks the log with the highest dirty ratio.
@@ -154,7 +157,8 @@ package final class LogCleaner: Sendable {
     )] {
         guard !cleaning.withLock({ $0.isStopping }) else { return [] }
         return replicas.compactMap { replica in
-            guard let dirtiness = replica.dirtiness(now: now), dirtiness.isDue,
+            guard let dirtiness = replica.dirtiness(now: now),
+                dirtiness.isDue || dirtiness.dirtyBytes > 0 && isRequested(replica),
                 !cleaning.withLock({ $0.busy.contains(replica.partition) })
             else { return nil }
             return (replica, dirtiness.ratio)
@@ -187,5 +191,39 @@ package final class LogCleaner: Sendable {
             checkpoint.offsets[replica.partition] = offset
         }
         return (try? checkpoint.store(.cleaner, on: directory.files.disk)) != nil
+    }
+}
+
+// MARK: - Compaction on request
+
+extension LogCleaner {
+    /// Closes the active segment, and has all that the log holds now compacted.
+    package func request(_ replica: Replica) {
+        let end: Offset? = try? replica.withLog { log throws(LogError) in
+            try log.roll()
+            return log.endOffset
+        }
+        cleaning.withLock { $0.requested[replica.partition] = end }
+    }
+
+    /// Whether a requested compaction is still to be finished.
+    package func isRequested(_ replica: Replica) -> Bool {
+        cleaning.withLock { $0.requested[replica.partition] != nil }
+    }
+
+    /// Makes the requested logs ready for compaction, and forgets those that have nothing more to compact.
+    func advanceRequests(now: Timestamp) {
+        for (partition, end) in cleaning.withLock({ $0.requested }) {
+            if let replica = core.replicas.inUse.first(where: { $0.partition == partition }),
+                let row = replica.checkpoint(), replica.cleanedTo ?? .zero < end,
+                row.recoveryPoint < end || replica.dirtiness(now: now)?.dirtyBytes ?? 0 > 0
+            {
+                wake(for: [replica], now: now)
+                continue
+            }
+            cleaning.withLock { cleaning in
+                if cleaning.requested[partition] == end { cleaning.requested[partition] = nil }
+            }
+        }
     }
 }

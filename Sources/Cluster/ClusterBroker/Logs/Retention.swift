@@ -42,6 +42,7 @@ final class Retention: Sendable {
             PeriodicTask(everyMs: interval, first: first) { [self] round in
                 reportFutureTimestamps(now: round.wallTime)
             },
+            PeriodicTask { [self] round in cleaner.advanceRequests(now: round.trustedTime) },
             PeriodicTask(everyMs: expiryMs) { [self] round in
                 if core.hasLostController { expireProducers(in: round) }
             },
@@ -66,8 +67,13 @@ final class Retention: Sendable {
             let compacted: [Replica] = all.filter {
                 $0.configuration.isCompacted && $0.configuration.hasShortSegments
             }
-            // Compaction ends at the recovery point.
-            for replica in compacted where !core.isStopping { replica.checkpoint() }
+            for replica in compacted where !core.isStopping {
+                _ = try? replica.withLog { log throws(LogError) in
+                    if log.isActiveOverdue(now: round.trustedTime) { try log.roll() }
+                }
+                // Compaction ends at the recovery point.
+                replica.checkpoint()
+            }
             cleaner.wake(for: compacted, now: round.trustedTime)
         }
     }

@@ -18,12 +18,16 @@ struct FaultAdd: ParsableCommand {
               delay=500ms    keeps the response for so long
               error=NAME     answers with an error; docs/reference/testing-mode.md has them
 
-            Each broker counts for itself. The requests of this program meet no fault.
+            The API Registry is the schema registry. Its errors are statuses of HTTP.
+
+            The brokers count the requests together. Those of this program meet no
+            fault, except at the registry.
 
             EXAMPLES
               strom fault add Produce lose-response --topic orders --skip 2
               strom fault add OffsetCommit error=NOT_COORDINATOR --group billing --times 2
               strom fault add Fetch delay=500ms --client billing --times all
+              strom fault add Registry error=503 --times all
             """)
 
     @Argument(help: "The API of the requests, such as Produce, Fetch or OffsetCommit.")
@@ -34,6 +38,9 @@ struct FaultAdd: ParsableCommand {
 
     @Option(help: "Only requests for this topic.")
     var topic: String?
+
+    @Option(help: "Only requests for this partition of the topic.")
+    var partition: Int32?
 
     @Option(help: "Only requests for this group.")
     var group: String?
@@ -94,6 +101,8 @@ struct FaultAdd: ParsableCommand {
         request.api = api
         request.isApplied = applied
         request.topic = topic
+        guard partition ?? 0 >= 0 else { throw ValidationError("--partition cannot be negative.") }
+        request.partition = partition ?? -1
         request.group = group
         request.clientId = client
         request.skip = skip ?? 0

@@ -30,14 +30,17 @@ struct FaultList: ParsableCommand {
                         ("kind", .string(fault.kind)), ("topic", JSON(fault.topic)),
                         ("group", JSON(fault.group)), ("client", JSON(fault.clientId)),
                         ("hits", JSON(fault.hits)), ("held", JSON(fault.held)),
+                        ("partition", fault.partition < 0 ? .null : JSON(fault.partition)),
                     ]))
             }
             return
         }
         var table: Table = Table("ID", "API", "KIND", "TOPIC", "GROUP", "CLIENT", "HITS", "HELD")
         for fault in faults {
+            let partition: String = fault.partition < 0 ? "" : ":\(fault.partition)"
             table.add(
-                "\(fault.id)", fault.api, fault.kind, fault.topic ?? "-", fault.group ?? "-",
+                "\(fault.id)", fault.api, fault.kind, (fault.topic ?? "-") + partition,
+                fault.group ?? "-",
                 fault.clientId ?? "-", "\(fault.hits)", "\(fault.held)")
         }
         try Output.print(faults.isEmpty ? ["there is no fault"] : table.lines)

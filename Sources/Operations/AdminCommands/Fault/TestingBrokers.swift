@@ -10,18 +10,48 @@ import Syscalls
 struct TestingBrokers {
     typealias Fault = ControlFaultsResponse.Faults
 
-    private let client: KafkaClient
+    let client: KafkaClient
     /// In the order of their ids.
     private let brokers: [(id: Int32, probe: NodeProbe)]
 
-    init(_ options: ClientOptions) throws {
+    /// `lack` says what a broker without the flag does not do.
+    init(_ options: ClientOptions, for lack: String = "has no faults") throws {
         client = try options.client()
         brokers = try client.answeringBrokers()
         if let other = brokers.first(where: { !$0.probe.isTesting }) {
             throw Failure(
-                "broker \(other.id) has no faults, because it was started without --testing",
+                "broker \(other.id) \(lack), because it was started without --testing",
                 advice: "Start a broker for tests with `strom serve --testing`.")
         }
+    }
+
+    /// Nil for a cluster that is not for tests, or that does not answer.
+    init?(ifTesting client: KafkaClient) {
+        guard (try? client.connection())?.offers(ControlFaultsRequest.self) == true,
+            let brokers = try? client.answeringBrokers()
+        else { return nil }
+        self.client = client
+        self.brokers = brokers
+    }
+
+    /// Waits until all brokers know what was changed before, so that a test's next step meets it everywhere.
+    ///
+    /// That is only an aid, so a user who may not ask for it gets no error.
+    func awaitMetadata() {
+        for broker in brokers { _ = try? ask(broker.probe, to: .catchUp, ControlFaultsRequest()) }
+    }
+
+    /// The partitions that consumers are fetching, once for each connection.
+    func readers() throws -> [ControlFaultsResponse.Readers] {
+        try brokers.flatMap { try ask($0.probe, to: .listReaders, ControlFaultsRequest()).readers }
+    }
+
+    func compact(_ topic: String) throws {
+        for broker in brokers { _ = try ask(broker.probe, to: .compact, .init(topic: topic)) }
+    }
+
+    func isCompacting(_ topic: String) throws -> Bool {
+        try brokers.contains { try ask($0.probe, to: .list, .init(topic: topic)).isCompacting }
     }
 
     /// Adds a fault to one broker, or to all for nil, and returns its id; a dry run only checks it.
@@ -33,6 +63,7 @@ struct TestingBrokers {
             throw Failure("broker \(broker) is not in the cluster, or does not answer")
         }
         var request: ControlFaultsRequest = fault
+        request.brokers = broker == nil ? brokers.map(\.id) : []
         let lastIDs: [Int32] = try brokers.map { try ask($0.probe, to: .list, fault).lastId }
         request.id = Int32(clamping: Int(lastIDs.max() ?? 0) + 1)
         request.id = try ask(brokers[0].probe, to: isDryRun ? .check : .reserve, request).lastId

@@ -6,6 +6,6 @@ struct Group: ParsableCommand {
         abstract: "List and describe groups, and reset their offsets.",
         subcommands: [
             GroupList.self, GroupDescribe.self, GroupOffsets.self, GroupReset.self,
-            GroupEvict.self, GroupDelete.self,
+            GroupWait.self, GroupEvict.self, GroupDelete.self,
         ])
 }

@@ -8,6 +8,7 @@ struct Topic: ParsableCommand {
         subcommands: [
             TopicCreate.self, TopicList.self, TopicDescribe.self, TopicAlter.self,
             TopicDelete.self, TopicOffsets.self, TopicDeleteRecords.self, TopicElect.self,
+            RecordCommands.wait, TopicCompact.self,
             RecordCommands.redrive, RecordCommands.repairKeys, RecordCommands.rescale,
             TopicResume.self, TopicReassign.self,
             ReassignPartitions.self,

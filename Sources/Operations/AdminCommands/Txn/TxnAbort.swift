@@ -20,6 +20,8 @@ struct TxnAbort: ParsableCommand {
             left. Their IDs are its sink.transactional-id-prefix and two numbers. The
             command fails if it may not see all such IDs, or if a coordinator is offline.
 
+            With --all, it aborts every open transaction that it may see.
+
             With --partition and --start, an abort marker is written to that partition
             alone, for a transaction that hangs; `strom txn find-hanging` shows both.
 
@@ -37,6 +39,9 @@ struct TxnAbort: ParsableCommand {
 
     @Option(help: "The sink.transactional-id-prefix of a job that is gone.")
     var prefix: String?
+
+    @Flag(help: "Abort all open transactions.")
+    var all: Bool = false
 
     @Option(
         help: ArgumentHelp(
@@ -61,9 +66,9 @@ struct TxnAbort: ParsableCommand {
     private static let discards: String = "an abort discards them for good"
 
     func validate() throws {
-        guard [id != nil, prefix != nil, partition != nil].count(where: { $0 }) == 1 else {
+        guard [id != nil, prefix != nil, partition != nil, all].count(where: { $0 }) == 1 else {
             throw ValidationError(
-                "Name a transactional ID, or use --partition with --start, or --prefix.")
+                "Name a transactional ID, or use --partition with --start, --prefix or --all.")
         }
         guard (partition == nil) == (start == nil) else {
             throw ValidationError("--partition and --start must be used together.")
@@ -82,6 +87,7 @@ struct TxnAbort: ParsableCommand {
         guard !dryRun.isOn else { return try preview(by: client) }
         if let id { return try abort(id, client) }
         if let prefix { return try abort(ofSink: prefix, client) }
+        if all { return try abortAll(client) }
         guard let partition, let index = partition.partitions?.first, let start else { return }
         let producer = try client.abortTransaction(
             at: start, of: PartitionName(partition.topic, index)
@@ -134,7 +140,7 @@ struct TxnAbort: ParsableCommand {
                 "\(partition.topic):\(index): transaction of producer \(producer.id.rawValue) \(dryRun.words("aborted"))",
                 "\(start)")
         }
-        let ids: [String] = try id.map { [$0] } ?? openIDs(ofSink: prefix ?? "", client)
+        let ids: [String] = try id.map { [$0] } ?? openIDs(ofSink: prefix, client)
         let open: [TransactionDescription] = try ids.map(client.describeTransaction).filter {
             $0.state == TransactionState.ongoing.name
         }
@@ -156,17 +162,18 @@ struct TxnAbort: ParsableCommand {
     }
 
     /// Only IDs of the form PREFIX-N-N count, because `totals-eu` may be the prefix of another job than `totals`.
-    private func openIDs(ofSink prefix: String, _ client: KafkaClient) throws -> [String] {
+    private func openIDs(ofSink prefix: String?, _ client: KafkaClient) throws -> [String] {
         var filter: TransactionFilter = TransactionFilter()
         filter.states = [.ongoing]
         return try client.transactions(filter).map(\.id).sorted().filter { id in
+            guard let prefix else { return true }
             let numbers = id.dropFirst(prefix.count + 1).split(
                 separator: "-", omittingEmptySubsequences: false)
             return id.hasPrefix(prefix + "-") && numbers.map { UInt32($0) != nil } == [true, true]
         }
     }
 
-    private func abort(ofSink prefix: String, _ client: KafkaClient) throws {
+    private func abortOpen(ofSink prefix: String?, _ client: KafkaClient) throws -> [String] {
         let ids: [String] = try openIDs(ofSink: prefix, client)
         try confirm(ids.map(client.describeTransaction), Self.discards, client)
         let aborted: [String] = try ids.filter { try client.abortTransaction(of: $0) != nil }
@@ -175,6 +182,18 @@ struct TxnAbort: ParsableCommand {
         } else if !aborted.isEmpty {
             try Output.print(aborted.map { "\($0): transaction aborted, producer fenced" })
         }
+        return aborted
+    }
+
+    private func abortAll(_ client: KafkaClient) throws {
+        let aborted: [String] = try abortOpen(ofSink: nil, client)
+        _ = try client.requireCoordinators(or: "transactions may stay open")
+        guard aborted.isEmpty, !options.json else { return }
+        try Output.print(["nothing to do, no transaction is open"])
+    }
+
+    private func abort(ofSink prefix: String, _ client: KafkaClient) throws {
+        let aborted: [String] = try abortOpen(ofSink: prefix, client)
         let seesCoordinators: Bool = try client.requireCoordinators(
             or: "transactions of \(prefix) may stay open")
         let seesAcls: Bool = try client.requireDescribe(

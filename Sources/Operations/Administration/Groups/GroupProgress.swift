@@ -82,6 +82,16 @@ extension PartitionLag {
 }
 
 extension BrokerPoll {
+    /// Returns the counted lags in these partitions of a group that has committed these offsets.
+    package func lags(in partitions: [PartitionName], after offsets: [CommittedOffset])
+        throws(ClientError) -> [PartitionLag]
+    {
+        let ranges: [PartitionName: Range<Int64>] = try ranges(of: partitions)
+        let committed: [PartitionName: CommittedOffset] = Dictionary(offsets.map { ($0.place, $0) })
+        { $1 }
+        return counting([partitions.map { PartitionLag(of: $0, committed[$0], in: ranges[$0]) }])[0]
+    }
+
     /// Returns the lags of several groups with the backlogs that the leaders have counted.
     package func counting(_ groups: [[PartitionLag]]) -> [[PartitionLag]] {
         let behind = Set(groups.joined().filter { $0.backlog?.isExact == false }.map(\.position))

@@ -65,6 +65,8 @@ struct ConsumeRun {
     var plannedCounts: [String: Int] = [:]
     /// Which records are printed; nil for all.
     var filter: Filter?
+    /// Is told of each record before the filter.
+    var seen: SeenRecords?
     /// The ids that the topics had when their positions were first looked up.
     private var topicIDs: [String: Uuid] = [:]
     /// A partition in which records were deleted between two that were read.
@@ -124,21 +126,24 @@ struct ConsumeRun {
             try readRound()
             guard Instant.now().milliseconds(since: lastRefresh) >= Self.refreshMs else { continue }
             lastRefresh = .now()
-            let known = Set(positions.map(\.partition))
-            for partition in try source.partitions(by: client) where !known.contains(partition) {
-                try requireSame(partition.topic)
-                positions.append(
-                    Position(partition: partition, next: .zero, first: .zero, end: nil))
-            }
+            try addNewPartitions(of: source)
+        }
+    }
+
+    mutating func addNewPartitions(of source: PartitionSource) throws {
+        let known = Set(positions.map(\.partition))
+        for partition in try source.partitions(by: client) where !known.contains(partition) {
+            try requireSame(partition.topic)
+            positions.append(Position(partition: partition, next: .zero, first: .zero, end: nil))
         }
     }
 
     /// Fetches once from each partition that is not at its end.
-    mutating func readRound() throws {
+    mutating func readRound(waitMs: Int32 = timeoutMs) throws {
         let open = positions.indices.filter { !positions[$0].isAtEnd }
-        guard !open.isEmpty else { return Thread.sleep(milliseconds: Int(Self.timeoutMs)) }
+        guard !open.isEmpty else { return Thread.sleep(milliseconds: Int(waitMs)) }
         for index in open where left > 0 {
-            try fetch(index, waitMs: max(1, Self.timeoutMs / Int32(open.count)))
+            try fetch(index, waitMs: max(1, waitMs / Int32(open.count)))
         }
         try output.flush()
     }
@@ -247,6 +252,7 @@ struct ConsumeRun {
     private func addLine(
         of record: borrowing Record, at place: RecordPosition, in partition: PartitionName
     ) throws {
+        seen?.note(record)
         guard try decoder?.passes(record, at: place, in: partition) ?? true else { return }
         var printed = PrintedRecord(record, at: place, of: partition.topic, partition.index)
         guard try decoder?.decode(&printed) ?? true else { return }

@@ -22,10 +22,13 @@ package struct ControlFaultsRequest: RequestMessage {
     package var skip: Int32 = 0
     package var every: Int32 = 1
     package var times: Int32 = 1
+    package var partition: Int32 = -1
+    package var brokers: [Int32] = []
+    package var counts: [Int64] = []
 
     package init() {}
 
-    package init(action: Int8 = 0, id: Int32 = -1, api: String = "", kind: String = "", delayMs: Int64 = 0, error: String = "", isApplied: Bool = false, topic: String? = nil, group: String? = nil, clientId: String? = nil, skip: Int32 = 0, every: Int32 = 1, times: Int32 = 1) {
+    package init(action: Int8 = 0, id: Int32 = -1, api: String = "", kind: String = "", delayMs: Int64 = 0, error: String = "", isApplied: Bool = false, topic: String? = nil, group: String? = nil, clientId: String? = nil, skip: Int32 = 0, every: Int32 = 1, times: Int32 = 1, partition: Int32 = -1, brokers: [Int32] = [], counts: [Int64] = []) {
         self.action = action
         self.id = id
         self.api = api
@@ -39,6 +42,9 @@ package struct ControlFaultsRequest: RequestMessage {
         self.skip = skip
         self.every = every
         self.times = times
+        self.partition = partition
+        self.brokers = brokers
+        self.counts = counts
     }
 
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
@@ -55,6 +61,9 @@ package struct ControlFaultsRequest: RequestMessage {
         skip = reader.int32()
         every = reader.int32()
         times = reader.int32()
+        partition = reader.int32()
+        brokers = reader.int32s(true)
+        counts = reader.int64s(true)
         reader.skipTags(true)
     }
 
@@ -72,6 +81,9 @@ package struct ControlFaultsRequest: RequestMessage {
         writer.int32(skip)
         writer.int32(every)
         writer.int32(times)
+        writer.int32(partition)
+        writer.int32s(brokers, true)
+        writer.int64s(counts, true)
         writer.noTags(true)
     }
 }

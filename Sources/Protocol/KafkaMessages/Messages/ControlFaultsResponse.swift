@@ -12,14 +12,22 @@ package struct ControlFaultsResponse: ResponseMessage {
     package var errorMessage: String? = nil
     package var lastId: Int32 = 0
     package var faults: [Faults] = []
+    package var counts: [Int64] = []
+    package var isTaken: Bool = false
+    package var isCompacting: Bool = false
+    package var readers: [Readers] = []
 
     package init() {}
 
-    package init(errorCode: Int16 = 0, errorMessage: String? = nil, lastId: Int32 = 0, faults: [Faults] = []) {
+    package init(errorCode: Int16 = 0, errorMessage: String? = nil, lastId: Int32 = 0, faults: [Faults] = [], counts: [Int64] = [], isTaken: Bool = false, isCompacting: Bool = false, readers: [Readers] = []) {
         self.errorCode = errorCode
         self.errorMessage = errorMessage
         self.lastId = lastId
         self.faults = faults
+        self.counts = counts
+        self.isTaken = isTaken
+        self.isCompacting = isCompacting
+        self.readers = readers
     }
 
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
@@ -27,6 +35,10 @@ package struct ControlFaultsResponse: ResponseMessage {
         errorMessage = reader.optionalString(true, nullable: true)
         lastId = reader.int32()
         faults = reader.structs(true, version)
+        counts = reader.int64s(true)
+        isTaken = reader.bool()
+        isCompacting = reader.bool()
+        readers = reader.structs(true, version)
         reader.skipTags(true)
     }
 
@@ -35,6 +47,10 @@ package struct ControlFaultsResponse: ResponseMessage {
         writer.optionalString(errorMessage, true, nullable: true)
         writer.int32(lastId)
         writer.structs(faults, true, version)
+        writer.int64s(counts, true)
+        writer.bool(isTaken)
+        writer.bool(isCompacting)
+        writer.structs(readers, true, version)
         writer.noTags(true)
     }
 
@@ -48,10 +64,11 @@ package struct ControlFaultsResponse: ResponseMessage {
         package var clientId: String? = nil
         package var hits: Int64 = 0
         package var held: Int32 = 0
+        package var partition: Int32 = -1
 
         package init() {}
 
-        package init(id: Int32 = 0, api: String = "", kind: String = "", topic: String? = nil, group: String? = nil, clientId: String? = nil, hits: Int64 = 0, held: Int32 = 0) {
+        package init(id: Int32 = 0, api: String = "", kind: String = "", topic: String? = nil, group: String? = nil, clientId: String? = nil, hits: Int64 = 0, held: Int32 = 0, partition: Int32 = -1) {
             self.id = id
             self.api = api
             self.kind = kind
@@ -60,6 +77,7 @@ package struct ControlFaultsResponse: ResponseMessage {
             self.clientId = clientId
             self.hits = hits
             self.held = held
+            self.partition = partition
         }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
@@ -71,6 +89,7 @@ package struct ControlFaultsResponse: ResponseMessage {
             clientId = reader.optionalString(true, nullable: true)
             hits = reader.int64()
             held = reader.int32()
+            partition = reader.int32()
             reader.skipTags(true)
         }
 
@@ -83,6 +102,36 @@ package struct ControlFaultsResponse: ResponseMessage {
             writer.optionalString(clientId, true, nullable: true)
             writer.int64(hits)
             writer.int32(held)
+            writer.int32(partition)
+            writer.noTags(true)
+        }
+    }
+
+    /// What one of `readers` holds.
+    package struct Readers: Fields {
+        package var clientId: String = ""
+        package var topic: String = ""
+        package var partition: Int32 = 0
+
+        package init() {}
+
+        package init(clientId: String = "", topic: String = "", partition: Int32 = 0) {
+            self.clientId = clientId
+            self.topic = topic
+            self.partition = partition
+        }
+
+        @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
+            clientId = reader.string(true)
+            topic = reader.string(true)
+            partition = reader.int32()
+            reader.skipTags(true)
+        }
+
+        @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
+            writer.string(clientId, true)
+            writer.string(topic, true)
+            writer.int32(partition)
             writer.noTags(true)
         }
     }

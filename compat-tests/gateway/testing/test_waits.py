@@ -1,0 +1,76 @@
+"""`strom group wait` and `strom topic wait` end when their condition holds, and otherwise say what they saw."""
+
+import json
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import closing
+
+import pytest
+from confluent_kafka import Consumer, Producer
+from lib.cluster import Node, until
+from lib.commands import strom
+
+from .brokers import add, faults
+
+
+def lack(broker, *words):
+    return strom(broker, *words, "--timeout", "1s", code=1)
+
+
+def consumer_of(broker, topic, **settings):
+    consumer = Consumer({"bootstrap.servers": broker.bootstrap, "group.id": topic, "log_level": 0} | settings)
+    consumer.subscribe([topic])
+    return closing(consumer)
+
+
+def polled_while(consumer, broker, *words):
+    """The values that a consumer reads while a command runs."""
+    with ThreadPoolExecutor() as threads:
+        command, values = threads.submit(strom, broker, *words), []
+        while not command.done():
+            values += [record.value() for record in consumer.consume(100, 0.02)]
+        command.result()
+        return values
+
+
+@pytest.mark.parametrize("protocol", ["classic", "consumer"])
+def test_a_member_counts_only_when_it_will_skip_no_new_record(broker, topic, protocol):
+    assert "does not exist" in lack(broker, "group", "wait", topic)
+    held = add(broker, f"ListOffsets hold --topic {topic} --times all")
+    with consumer_of(broker, topic, **{"group.protocol": protocol}) as consumer:
+        until(lambda: consumer.poll(0.02) or faults(broker)[0][0], "the consumer looks for the end")
+        assert f"has not fetched from {topic}:0" in lack(broker, "group", "wait", topic)
+        strom(broker, "fault", "clear", held)
+        polled_while(consumer, broker, "group", "wait", topic)
+        strom(broker, "produce", topic, text="tea\n")
+        assert consumer.poll(60).value() == b"tea"
+        assert "has 1 member instead of 2" in lack(broker, "group", "wait", topic, "--members", "2")
+    strom(broker, "group", "wait", topic, "--members", "0")
+
+
+def test_a_group_has_committed_everything_also_before_a_marker_and_without_testing():
+    with Node([]) as broker:
+        strom(broker, "topic", "create", "orders", "--partitions", "2")
+        producer = Producer({"bootstrap.servers": broker.bootstrap, "transactional.id": "import"})
+        producer.init_transactions(60)
+        producer.begin_transaction()
+        producer.produce("orders", "tea", partition=0)
+        producer.commit_transaction(60)
+        with consumer_of(broker, "orders", **{"auto.offset.reset": "earliest", "enable.auto.commit": False}) as consumer:
+            record = consumer.poll(60)
+            strom(broker, "group", "wait", "orders", "--members", "1")
+            assert "orders:0 has no offset, and ends at 2" in lack(broker, "group", "wait", "orders", "--committed")
+            consumer.commit(record, asynchronous=False)
+        assert strom(broker, "group", "wait", "orders", "--committed") == "orders: has committed everything\n"
+        strom(broker, "produce", "orders", "--partition", "1", text="jam\n")
+        assert "orders:1 has no offset" in lack(broker, "group", "wait", "orders", "--committed")
+
+
+def test_a_topic_is_awaited_before_it_exists_and_by_a_filter(broker):
+    assert "topic later, which does not exist" in lack(broker, "topic", "wait", "later")
+    with ThreadPoolExecutor() as threads:
+        waiting = threads.submit(strom, broker, "topic", "wait", "later", "--count", "2", "--where", "n > 1", "--json")
+        for number in range(4):
+            strom(broker, "produce", "later", text=f'{{"n": {number}}}\n')
+        assert [json.loads(line)["offset"] for line in waiting.result().splitlines()] == [2, 3]
+    seen = lack(broker, "topic", "wait", "later", "--where", "n > 5")
+    assert "it has 4 committed records, and 0 of them match" in seen and '{"n": 3}' in seen
