@@ -1,6 +1,5 @@
 """The fixture's events, faults and reports, with the package of the working tree. test_broker.py tests the wheel."""
 
-import os
 import re
 from pathlib import Path
 
@@ -8,21 +7,18 @@ import pytest
 from confluent_kafka import Consumer, KafkaException, Producer
 from lib import commands
 from lib.package import run_tests
-from lib.strom import ROOT, binary
-from strom import BrokerError, Cluster, Fixture
+from lib.strom import ROOT
+from strom import BrokerError, Cluster
 
 pytestmark = pytest.mark.timeout(120)
 LOGIN = {"security.protocol": "SASL_PLAINTEXT", "sasl.mechanism": "SCRAM-SHA-256", "sasl.username": "ann", "sasl.password": "secret"}
 APPLICATION = """
-from confluent_kafka import Consumer, Producer, TopicPartition
+from confluent_kafka import Producer
 
 def place_order(bootstrap):
     producer = Producer({"bootstrap.servers": bootstrap, "enable.idempotence": True})
     producer.produce("orders", "tea")
     assert producer.flush(60) == 0
-
-def count_orders(bootstrap):
-    return Consumer({"bootstrap.servers": bootstrap, "group.id": "test"}).get_watermark_offsets(TopicPartition("orders", 0), 60)[1]
 """
 REPORTED = """
 from strom import Broker
@@ -53,14 +49,6 @@ def test_never_fired(strom):
 def test_without_a_block(strom):
     strom.fault("Produce", "hold")
 """
-
-
-@pytest.fixture
-def strom(monkeypatch):
-    monkeypatch.setattr("strom._broker.BINARY", os.path.abspath(binary()))
-    fixture = Fixture()
-    yield fixture
-    fixture._finish()
 
 
 def sent(broker, settings=()):

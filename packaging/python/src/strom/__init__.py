@@ -10,9 +10,10 @@ from strom._deleting import delete, overwrite, truncate
 from strom._faults import Fault
 from strom._fixture import Fixture
 from strom._index import Index, LookupFailed
+from strom._records import Record
 from strom._rows import read
 from strom._sql import sql
 from strom._writing import drop, write
 
-__all__ = ["ApiError", "Broker", "BrokerError", "Cluster", "Fault", "Fixture", "Index", "LookupFailed", "Setting", "delete", "drop", "lake",
-           "overwrite", "read", "sql", "truncate", "write"]
+__all__ = ["ApiError", "Broker", "BrokerError", "Cluster", "Fault", "Fixture", "Index", "LookupFailed", "Record", "Setting", "delete", "drop",
+           "lake", "overwrite", "read", "sql", "truncate", "write"]

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import http.client
 import importlib
+import ipaddress
 import json
 import ssl
 import time
@@ -29,10 +30,12 @@ def call(url: str, query: Mapping[str, object], body: Optional[bytes], headers: 
     The time does not count while the broker gets on with a search for rows to delete.
     """
     request = urllib.request.Request(f"{url}?{urllib.parse.urlencode(query, quote_via=urllib.parse.quote)}", body, dict(headers), method=method)
+    proxies: urllib.request.ProxyHandler = urllib.request.ProxyHandler({} if is_loopback(url) else None)
+    opener: urllib.request.OpenerDirector = urllib.request.build_opener(proxies, urllib.request.HTTPSHandler(context=context))
     deadline = time.monotonic() + timeout
     while True:
         try:
-            with urllib.request.urlopen(request, timeout=timeout, context=context) as answer:
+            with opener.open(request, timeout=timeout) as answer:
                 return answer.read(), answer.headers
         except urllib.error.HTTPError as error:
             with error:
@@ -46,6 +49,16 @@ def call(url: str, query: Mapping[str, object], body: Optional[bytes], headers: 
         except (OSError, http.client.HTTPException) as error:
             raise failure(0, f"{url} does not answer: {error}") from error
         time.sleep(0.25)
+
+
+def is_loopback(url: str) -> bool:
+    """Whether a URL names this machine. A proxy could not reach it, and must not get its login."""
+    host: str = (urllib.parse.urlsplit(url).hostname or "").rstrip(".")
+    try:
+        address: Any = ipaddress.ip_address(host)
+    except ValueError:
+        return host == "localhost" or host.endswith(".localhost")
+    return bool((getattr(address, "ipv4_mapped", None) or address).is_loopback or address.is_unspecified)
 
 
 def require(package: str, user: str) -> Any:

@@ -46,7 +46,8 @@ class Broker(Events):
 
     Keyword arguments are settings of the broker: `num_partitions=3` sets `num.partitions`. With `join`, it becomes part of
     the cluster of another broker. With `http=True`, it serves the schema registry, metrics and health at `url`.
-    It begins with the `topics`, and with `users` clients must log in by SCRAM. A keyword that is no setting gives a warning.
+    It begins with the `topics`, and with `users` clients must log in by SCRAM or PLAIN. With `acls`, the users may do only
+    what these allow. `port` chooses its port. A keyword that is no setting gives a warning.
 
     It starts with `with`, `start()` or the first use of `bootstrap`. It ends with the `with` block, or with this process,
     also if that is killed. Its data is then deleted.
@@ -56,12 +57,15 @@ class Broker(Events):
     """
 
     def __init__(self, *, join: Optional[Broker] = None, topics: Topics = (), users: Optional[Mapping[str, str]] = None,
-                 **settings: Setting) -> None:
+                 acls: Optional[Sequence[str]] = None, **settings: Setting) -> None:
+        self._first_port: int = int(as_text(settings.pop("port", 0)))
+        if self._first_port and "listeners" in settings:
+            raise TypeError("listeners= has the port, so it cannot be used with port=")
         self._has_http = bool(settings.pop("http", False))
         self._wants_testing: Optional[bool] = bool(settings.pop("testing")) if "testing" in settings else None
         self._http_host, self._http_port = "", 0
-        self._contents = Contents(topics, users or {})
-        self._settings = self._contents.with_logins({name.replace("_", "."): as_text(value) for name, value in settings.items()})
+        self._contents = Contents(topics, users or {}, acls)
+        self._settings = self._contents.with_logins({name.replace("_", "."): as_text(value) for name, value in settings.items()}, self._first_port)
         # The ports of all listeners, once the broker has run.
         self._ports: List[str] = []
         self._join = join
@@ -323,7 +327,7 @@ class Broker(Events):
         if self._is_testing:
             command.append("--testing")
         if "listeners" not in self._settings:
-            command += ["--port", str(self._port)]
+            command += ["--port", str(self._port or self._first_port)]
         if self._has_http:
             command += ["--http", str(self._http_port)]
         if self._join is not None:

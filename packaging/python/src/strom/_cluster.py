@@ -16,11 +16,14 @@ class Cluster(Events):
     It starts and ends like a `Broker`. `cluster[0]` is the first broker: `cluster[0].kill()`.
     """
 
-    def __init__(self, brokers: int = 3, *, topics: Topics = (), users: Optional[Mapping[str, str]] = None, **settings: Setting) -> None:
+    def __init__(self, brokers: int = 3, *, topics: Topics = (), users: Optional[Mapping[str, str]] = None,
+                 acls: Optional[Sequence[str]] = None, **settings: Setting) -> None:
         if brokers < 1:
             raise ValueError("a cluster needs at least one broker")
-        first = Broker(join=None, topics=topics, users=users, **settings)
-        self.brokers: List[Broker] = [first, *(Broker(join=first, topics=topics, users=users, **settings) for _ in range(brokers - 1))]
+        if "port" in settings and brokers > 1:
+            raise TypeError("each broker needs a port of its own, so a cluster takes no port=")
+        first = Broker(join=None, topics=topics, users=users, acls=acls, **settings)
+        self.brokers: List[Broker] = [first, *(Broker(join=first, topics=topics, users=users, acls=acls, **settings) for _ in range(brokers - 1))]
         for broker in self.brokers:
             broker._creates_contents = False
         self._has_contents = False
@@ -29,6 +32,11 @@ class Cluster(Events):
     def bootstrap(self) -> str:
         """The addresses of all brokers, with commas between them."""
         return ",".join(broker.bootstrap for broker in self._targets())
+
+    @property
+    def url(self) -> str:
+        """The URL of the schema registry and the HTTP API at a broker that runs; the cluster needs `http=True`."""
+        return self._running.url
 
     def start(self) -> Cluster:
         """Starts the brokers that do not run, and waits until clients can use all of them."""

@@ -13,6 +13,15 @@ class BrokerError(Exception):
     """A broker did not start, or cannot do what the test asks. The message has the reason, or the end of its log."""
 
 
+class TimedOut(BrokerError):
+    """A command has waited in vain."""
+
+    def __init__(self, sentence: str, advice: str) -> None:
+        super().__init__(f"{sentence}. {advice}")
+        self.sentence: str = sentence.replace("--timeout has", "The timeout has", 1)
+        self.advice: str = advice
+
+
 def environment() -> Dict[str, str]:
     """This process's variables without those that a broker takes for settings."""
     return {name: value for name, value in os.environ.items() if not re.match("KAFKA_|STROM_|CLUSTER_ID$", name)}
@@ -30,14 +39,17 @@ class Commands:
         command: List[str] = [self._binary, *words, "--json", *self._options, "--", *arguments]
         done = subprocess.run(command, input=text, env=environment(), capture_output=True, encoding="utf-8", check=False)
         if done.returncode:
-            raise BrokerError(_reason_in(done.stderr))
-        return [json.loads(line) for line in done.stdout.splitlines()]
+            raise _error_in(done.stderr)
+        # `splitlines` would also split at characters within a record.
+        return [json.loads(line) for line in done.stdout.split("\n") if line]
 
 
-def _reason_in(complaint: str) -> str:
-    """The sentences of a command's error. Its last line is JSON, unless the command line itself was wrong."""
+def _error_in(complaint: str) -> BrokerError:
+    """A command's error. Its last line is JSON, unless the command line itself was wrong."""
     try:
         failure: Dict[str, str] = json.loads(complaint.strip().rpartition("\n")[2])
     except ValueError:
-        return complaint.strip()
-    return ". ".join(filter(None, (failure["error"], failure.get("advice"))))
+        return BrokerError(complaint.strip())
+    if failure["error"].startswith("--timeout has passed"):
+        return TimedOut(failure["error"], failure.get("advice") or "")
+    return BrokerError(". ".join(filter(None, (failure["error"], failure.get("advice")))))

@@ -6,15 +6,18 @@ from abc import ABC, abstractmethod
 from contextlib import ExitStack, contextmanager
 from typing import TYPE_CHECKING, Any, Dict, Iterator, List, Literal, Optional, Sequence, Union
 
+from strom._awaiting import Awaitables, failing_the_test
 from strom._commands import BrokerError, Commands
+from strom._contents import acl_options
 from strom._faults import Fault
+from strom._records import Content, Headers, Record, line_of, record_of
 
 if TYPE_CHECKING:
     from strom._broker import Broker
 
 
 class Events(ABC):
-    """Real events, each of which returns when it has taken effect, and faults."""
+    """Records, waits, faults, and real events, each of which returns when it has taken effect."""
 
     @abstractmethod
     def _targets(self) -> Sequence[Broker]:
@@ -23,6 +26,62 @@ class Events(ABC):
     @property
     def _fault_options(self) -> List[str]:
         return []
+
+    @property
+    def aio(self) -> Awaitables:
+        """The same methods for asyncio: `await strom.aio.wait_for_records("shipments")`."""
+        return Awaitables(self)
+
+    def produce(self, topic: str, *values: Content, key: Content = None, headers: Headers = (), partition: Optional[int] = None,
+                timestamp: Optional[int] = None) -> None:
+        """Writes a record for each value. Texts and bytes stay as they are, None is a tombstone, and anything else becomes JSON."""
+        if not values:
+            raise TypeError('produce needs a value: produce("orders", "tea")')
+        lines: str = "".join(line_of(value, key, headers, partition, timestamp) for value in values)
+        self._reach().run(["produce", "--records"], topic, text=lines)
+
+    def consume(self, topic: str, *, where: Optional[str] = None) -> List[Record]:
+        """The committed records that a topic has now, partition by partition. `where` is a filter such as "amount > 100"."""
+        return [record_of(line) for line in self._run(["consume", *_options(where=where)], topic)]
+
+    def wait_for_records(self, topic: str, count: int = 1, *, where: Optional[str] = None, timeout: float = 30) -> List[Record]:
+        """Waits until a topic has so many committed records, or so many that match `where`, and returns them."""
+        __tracebackhide__: bool = True
+        lines: List[Any] = self._wait("wait_for_records", ["topic", "wait", *_options(count=count, where=where)], topic, timeout)
+        return [record_of(line) for line in lines]
+
+    def wait_for_members(self, group: str, count: Optional[int] = None, *, topic: Optional[str] = None, timeout: float = 30) -> None:
+        """Waits until a group has a member, or exactly `count`, and they read their partitions. No record that is written afterwards is skipped."""
+        __tracebackhide__: bool = True
+        self._wait("wait_for_members", ["group", "wait", *_options(members=count, topic=topic)], group, timeout)
+
+    def wait_for_commits(self, group: str, *, topic: Optional[str] = None, timeout: float = 30) -> None:
+        """Waits until a group has committed all records of its topics, or of one."""
+        __tracebackhide__: bool = True
+        self._wait("wait_for_commits", ["group", "wait", "--committed", *_options(topic=topic)], group, timeout)
+
+    def grant(self, acl: str) -> None:
+        """Adds a permission, such as "ann write topic=orders". The broker needs `acls=`."""
+        self._reach().run(["acl", "add", *acl_options(acl)])
+
+    def revoke(self, acl: str) -> None:
+        """Takes away a permission that was granted, or one operation of "producer" or "consumer"."""
+        (deleted,) = self._reach().run(["acl", "delete", *acl_options(acl)])
+        if not deleted:
+            raise BrokerError(f"`{acl}` cannot be revoked, because no such permission was granted.")
+
+    def delete_topic(self, topic: str) -> None:
+        """Deletes a topic. Clients create it again unless the broker has `auto_create_topics_enable=False`."""
+        self._run(["topic", "delete"], topic)
+
+    def compact(self, topic: str) -> None:
+        """Compacts a topic now, so that only the newest record of each key is left."""
+        self._run(["topic", "compact"], topic)
+
+    def abort_transactions(self) -> List[str]:
+        """Aborts all open transactions, as their timeouts would, and returns their transactional ids."""
+        (result,) = self._reach().run(["txn", "abort", "--all", "--yes"])
+        return list(result["aborted"])
 
     def evict(self, group: str, member: Optional[str] = None) -> List[str]:
         """Removes a member from its group, or all members, as if their sessions had timed out. It returns their ids."""
@@ -59,20 +118,19 @@ class Events(ABC):
             yield
 
     def fault(
-        self, api: str, kind: Optional[str] = None, *, error: Optional[str] = None, applied: bool = False,
-        topic: Optional[str] = None, group: Optional[str] = None, client: Optional[str] = None,
+        self, api: str, kind: Optional[str] = None, *, error: Union[str, int, None] = None, applied: bool = False,
+        topic: Optional[str] = None, partition: Optional[int] = None, group: Optional[str] = None, client: Optional[str] = None,
         skip: Optional[int] = None, times: Union[int, Literal["all"], None] = None, every: Optional[int] = None,
     ) -> Fault:
         """Within a `with` block, the next request of an API meets a fault: `with broker.fault("Produce", "lose-response"):`.
 
         `kind` is "lose-request", "lose-response", "hold" or "delay=500ms". In its place, `error` names a code such as "NOT_COORDINATOR".
-        The other arguments are the options of `strom fault add`. The block fails if the fault never fires.
+        The API "Registry" is the schema registry, whose errors are statuses such as 503. The other arguments are the options of `strom fault add`. The block fails if the fault never fires.
         """
         if (kind is None) == (error is None):
             raise TypeError('a fault takes either a kind, such as "lose-response", or error=')
-        chosen: Dict[str, object] = {"topic": topic, "group": group, "client": client, "skip": skip, "times": times, "every": every}
-        options: List[str] = [f"--{name}={value}" for name, value in chosen.items() if value is not None] + ["--applied"] * applied
-        return Fault(self, [api, kind or f"error={error}", *options])
+        options: List[str] = _options(topic=topic, partition=partition, group=group, client=client, skip=skip, times=times, every=every)
+        return Fault(self, [api, kind or f"error={error}", *options, *["--applied"] * applied])
 
     @property
     def _answering(self) -> List[Broker]:
@@ -86,8 +144,17 @@ class Events(ABC):
     def _run(self, words: Sequence[str], argument: str) -> List[Any]:
         return self._reach().run(words, argument)
 
+    def _wait(self, method: str, words: Sequence[str], argument: str, timeout: float) -> List[Any]:
+        __tracebackhide__: bool = True
+        with failing_the_test(f"strom.aio.{method}"):
+            return self._run([*words, f"--timeout={round(timeout * 1000)}ms"], argument)
+
     def _with_id(self, node_id: Optional[int], partition: str) -> Broker:
         for broker in self._targets()[0]._quorum.members:
             if broker._node_id == node_id:
                 return broker
         raise BrokerError(f"No broker of this test leads {partition}.")
+
+
+def _options(**chosen: object) -> List[str]:
+    return [f"--{name}={value}" for name, value in chosen.items() if value is not None]

@@ -5,6 +5,7 @@ from __future__ import annotations
 from types import TracebackType
 from typing import TYPE_CHECKING, List, Optional, Sequence, Set, Type
 
+from strom._awaiting import Awaitables, failing_the_test
 from strom._commands import BrokerError, Commands
 
 if TYPE_CHECKING:
@@ -31,14 +32,18 @@ class Fault:
 
     def wait(self, timeout: float = 30) -> None:
         """Returns when the fault has fired. For "hold", the request has then taken effect, and its response is held."""
+        __tracebackhide__: bool = True
         commands: Optional[Commands] = self._commands
         if commands is None:
             raise BrokerError(f"No broker that answers has the fault `{self}`. It lasts for its `with` block, or until its broker ends.")
-        try:
+        with failing_the_test("fault.aio.wait", f"The fault `{self}` has not fired: "):
             commands.run(["fault", "wait", f"--timeout={round(timeout * 1000)}ms"], str(self._id))
-        except BrokerError as error:
-            raise AssertionError(f"The fault `{self}` has not fired: {error}") from None
         self._has_fired = True
+
+    @property
+    def aio(self) -> Awaitables:
+        """For asyncio: `await fault.aio.wait()`."""
+        return Awaitables(self)
 
     def __enter__(self) -> Fault:
         unused.discard(self)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from contextlib import contextmanager
-from typing import Iterator, List, Mapping, Optional, Union, overload
+from typing import Iterator, List, Mapping, Optional, Sequence, Union, overload
 
 from strom._broker import Broker
 from strom._cluster import Cluster
@@ -26,17 +26,21 @@ class Fixture(Broker):
         self._configured: List[List[Broker]] = []
 
     @overload
-    def __call__(self, *, brokers: int, topics: Topics = (), users: Optional[Mapping[str, str]] = None, **settings: Setting) -> Cluster: ...  # type: ignore[overload-overlap]
+    def __call__(self, *, brokers: int, topics: Topics = (), users: Optional[Mapping[str, str]] = None,  # type: ignore[overload-overlap]
+                 acls: Optional[Sequence[str]] = None, **settings: Setting) -> Cluster: ...
 
     @overload
-    def __call__(self, *, join: Optional[Broker] = None, topics: Topics = (), users: Optional[Mapping[str, str]] = None, **settings: Setting) -> Broker: ...
+    def __call__(self, *, join: Optional[Broker] = None, topics: Topics = (), users: Optional[Mapping[str, str]] = None,
+                 acls: Optional[Sequence[str]] = None, **settings: Setting) -> Broker: ...
 
     def __call__(  # type: ignore[misc]
-        self, *, brokers: Optional[int] = None, join: Optional[Broker] = None, topics: Topics = (), users: Optional[Mapping[str, str]] = None, **settings: Setting
+        self, *, brokers: Optional[int] = None, join: Optional[Broker] = None, topics: Topics = (), users: Optional[Mapping[str, str]] = None,
+        acls: Optional[Sequence[str]] = None, **settings: Setting
     ) -> Union[Broker, Cluster]:
         if brokers is not None and join is not None:
             raise TypeError("brokers= makes a new cluster, and cannot be used with join=")
-        other = Broker(join=join, topics=topics, users=users, **settings) if brokers is None else Cluster(brokers, topics=topics, users=users, **settings)
+        other = (Broker(join=join, topics=topics, users=users, acls=acls, **settings) if brokers is None
+                 else Cluster(brokers, topics=topics, users=users, acls=acls, **settings))
         self._others.append(other)
         other.start()
         if join is None and (brokers is not None or topics or users or settings):

@@ -8,6 +8,8 @@ import importlib
 import warnings
 from typing import TYPE_CHECKING, Any, Iterator, Mapping, Optional, Sequence
 
+from strom._api import is_loopback
+
 if TYPE_CHECKING:
     import pyarrow  # type: ignore[import-not-found, import-untyped, unused-ignore]
 
@@ -64,6 +66,8 @@ class Source:
         def prepare(catalog: Any, session: Any) -> None:
             base._config_headers(catalog, session)
             session.request = functools.partial(session.request, timeout=TIMEOUT_SECONDS)
+            find_settings: Any = session.merge_environment_settings
+            session.merge_environment_settings = lambda url, *rest: {**find_settings(url, *rest), **({"proxies": {}} if is_loopback(url) else {})}
 
         return type("Catalog", (base,), {"_config_headers": prepare})("strom", **self._properties)
 
