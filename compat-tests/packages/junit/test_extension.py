@@ -84,11 +84,15 @@ def test_the_manuals_example_and_the_cases_pass_with_the_program_of_the_jar(buil
     with zipfile.ZipFile(built / "full/strom-junit.jar") as jar, zipfile.ZipFile(jar.open("strom/junit/linux-other.zip")) as packed:
         assert sorted(packed.namelist()) == ["bin/strom", "lib/strom/library", "share/doc/strom/third-party-licenses"]
     with jvm([built, built / "full/strom-junit.jar", *SPRING], tmp_path) as (_, run):
-        for name, count in ("OrdersTest", 1), ("OneBroker", 9), ("ThreeBrokers", 1):
+        for name, count in ("OrdersTest", 1), ("OneBroker", 9), ("ThreeBrokers", 1), ("Application", 5), ("WithUsers", 1):
             results = run(name)
             assert [line for line in results if not line.endswith(": passed")] == []
             assert len(results) == count
         assert "num.partitons is not a setting" in run("Misspelled")[0]
+        asserts, forgets, meets, of_the_class = run("Failing")
+        assert re.search("no tea.*Broker 1 at .* has logged: .*testing", asserts)
+        assert "`Produce error=INVALID_RECORD` never fired" in forgets and meets.endswith(": passed")
+        assert "`OffsetCommit hold` never fired" in of_the_class
         assert not broker_states(tmp_path) and not list(tmp_path.glob("tmp/*/broker-*"))
         for name in "First", "Different", "Equal", "AfterDirty":
             assert run(f"WithSpring${name}") == ["theTestAndTheApplicationHaveOneBroker(Strom): passed"], name

@@ -45,7 +45,7 @@ class Clients {
     private static Map<String, Object> map(Strom strom, String... settings) {
         var map = new HashMap<String, Object>(Map.of("bootstrap.servers", strom.bootstrap()));
         for (String setting : settings) {
-            map.put(setting.split("=")[0], setting.split("=")[1]);
+            map.put(setting.split("=")[0], setting.split("=", 2)[1]);
         }
         return map;
     }

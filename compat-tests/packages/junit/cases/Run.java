@@ -8,6 +8,7 @@ import org.junit.platform.launcher.core.LauncherFactory;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.util.Arrays;
 
 /**
  * For each line of its input, sets a property (NAME=VALUE), or runs a class of tests. Then it
@@ -32,7 +33,10 @@ public class Run implements TestExecutionListener {
     public void executionFinished(TestIdentifier test, TestExecutionResult result) {
         result.getThrowable().ifPresent(Throwable::printStackTrace);
         if (test.isTest() || result.getThrowable().isPresent()) {
-            String outcome = result.getThrowable().map(Object::toString).orElse("passed");
+            String outcome =
+                    result.getThrowable()
+                            .map(error -> error + " " + Arrays.toString(error.getSuppressed()))
+                            .orElse("passed");
             System.out.println(test.getDisplayName() + ": " + outcome.replace('\n', ' '));
         }
     }

@@ -15,7 +15,8 @@ import java.util.stream.Stream;
 /** One broker of a {@link Strom}. It keeps its data and its address when it is started again. */
 public final class Broker {
     private static final Pattern READY =
-            Pattern.compile("strom ready kafka=(\\S+:(\\d+)) node=(\\d+) ");
+            Pattern.compile("strom ready kafka=(\\S+:(\\d+)) node=(\\d+) .*\n");
+    private static final Pattern HTTP = Pattern.compile(" admin=(\\S+:(\\d+))");
 
     private final Strom cluster;
     private final Installation installation = Installation.get();
@@ -26,6 +27,8 @@ public final class Broker {
     private volatile boolean isReady;
     private String address;
     private String port = "0";
+    private String httpAddress;
+    private String httpPort = "0";
     private int id;
 
     Broker(Strom cluster, List<String> options) {
@@ -41,6 +44,15 @@ public final class Broker {
     /** Its address, such as 127.0.0.1:41235. */
     public String bootstrap() {
         return address;
+    }
+
+    /** The URL of its schema registry and its HTTP API. */
+    public String url() {
+        if (httpAddress == null) {
+            throw new StromException(
+                    "The broker serves no HTTP: write @EmbeddedStrom(http = true).");
+        }
+        return "http://" + httpAddress;
     }
 
     /** What it has logged since its first start. */
@@ -101,8 +113,12 @@ public final class Broker {
         List<String> command =
                 new ArrayList<>(
                         List.of(installation.program, "serve", "--testing", "--exit-on-eof"));
-        command.addAll(List.of("--data-dir=" + home.resolve("data"), "--port=" + port));
+        command.add("--data-dir=" + home.resolve("data"));
+        if (cluster.hasHttp) {
+            command.add("--http=" + httpPort);
+        }
         command.addAll(options);
+        command.addAll(cluster.logins.listenerOptions(port));
         ProcessBuilder builder =
                 Processes.builder(command)
                         .directory(home.toFile())
@@ -131,16 +147,27 @@ public final class Broker {
         address = line.group(1);
         port = line.group(2);
         id = Integer.parseInt(line.group(3));
+        Matcher http = HTTP.matcher(line.group());
+        if (http.find()) {
+            httpAddress = http.group(1);
+            httpPort = http.group(2);
+        }
         isReady = true;
     }
 
     /** Runs a command that connects to this broker, and returns its JSON. */
     String run(List<String> words, String... arguments) {
+        return feed("", words, arguments);
+    }
+
+    /** Runs a command that reads its input. */
+    String feed(String input, List<String> words, String... arguments) {
         List<String> command = new ArrayList<>(List.of(installation.program));
         command.addAll(words);
+        command.addAll(cluster.logins.commandOptions());
         command.addAll(List.of("--json", "--bootstrap=" + address, "--"));
         command.addAll(List.of(arguments));
-        return Processes.run(command);
+        return Processes.run(command, input);
     }
 
     void delete() {

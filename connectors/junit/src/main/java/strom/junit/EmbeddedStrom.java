@@ -33,4 +33,13 @@ public @interface EmbeddedStrom {
 
     /** Settings of the brokers, such as {@code "auto.create.topics.enable=false"}. */
     String[] settings() default {};
+
+    /** The users, such as {@code "ann=secret"}. Clients must then log in by SCRAM or PLAIN. */
+    String[] users() default {};
+
+    /** All that the users may do, such as {@code "ann producer topic=orders"}. */
+    String[] acls() default {};
+
+    /** Whether the brokers serve the schema registry and the HTTP API at {@link Strom#url}. */
+    boolean http() default false;
 }

@@ -8,8 +8,8 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArraySet;
 
 /**
- * A fault that lasts for a {@code try} block. If it has never fired, the end of the block fails the
- * test, because the test has not tested what it claims.
+ * A fault that lasts for a {@code try} block, or else until its test ends. If it has never fired,
+ * its end fails the test, because the test has not tested what it claims.
  */
 public final class Fault implements AutoCloseable {
     private final Strom cluster;

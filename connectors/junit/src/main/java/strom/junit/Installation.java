@@ -95,7 +95,7 @@ final class Installation {
 
     private String askVersion() {
         try {
-            return Processes.run(List.of(program, "--version")).strip();
+            return Processes.run(List.of(program, "--version"), "").strip();
         } catch (StromException error) {
             String advice =
                     Files.isExecutable(Path.of(program))

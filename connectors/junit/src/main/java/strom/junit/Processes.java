@@ -3,7 +3,9 @@ package strom.junit;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
+import java.io.OutputStream;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 
@@ -24,18 +26,33 @@ final class Processes {
     }
 
     /** Returns the output of a command, or throws its error message. */
-    static String run(List<String> command) {
+    static String run(List<String> command, String input) {
         return unchecked(
                 () -> {
                     Process process = builder(command).start();
-                    process.getOutputStream().close();
+                    try (OutputStream pipe = process.getOutputStream()) {
+                        pipe.write(input.getBytes(UTF_8));
+                    } catch (IOException ended) {
+                        // The command has failed before it read everything, and says why.
+                    }
                     String output = new String(process.getInputStream().readAllBytes(), UTF_8);
                     String error = new String(process.getErrorStream().readAllBytes(), UTF_8);
                     if (process.waitFor() != 0) {
-                        throw new StromException(error.strip());
+                        throw new StromException(reasonIn(error.strip()));
                     }
                     return output;
                 });
+    }
+
+    /** The last line of a command's error is JSON, unless the command line itself was wrong. */
+    private static String reasonIn(String error) {
+        String last = error.substring(error.lastIndexOf('\n') + 1);
+        if (!last.startsWith("{")) {
+            return error;
+        }
+        Map<?, ?> failure = (Map<?, ?>) Json.parse(last);
+        Object advice = failure.get("advice");
+        return failure.get("error") + (advice == null ? "" : ". " + advice);
     }
 
     /**

@@ -25,6 +25,11 @@ public final class Requests {
         return with("--topic=" + name);
     }
 
+    /** Only requests for this partition of the topic. */
+    public Requests partition(int partition) {
+        return with("--partition=" + partition);
+    }
+
     /** Only requests for this group. */
     public Requests group(String name) {
         return with("--group=" + name);
@@ -35,7 +40,7 @@ public final class Requests {
         return with("--client=" + id);
     }
 
-    /** Only requests to this broker. Otherwise each broker counts for itself. */
+    /** Only requests to this broker. Otherwise all brokers count together. */
     public Requests broker(Broker broker) {
         brokers = List.of(broker);
         return with("--broker=" + broker.id());
@@ -86,7 +91,7 @@ public final class Requests {
         return add("delay=" + duration.toMillis() + "ms");
     }
 
-    /** Answers with an error, such as {@code "NOT_COORDINATOR"}. */
+    /** Answers with an error, such as {@code "NOT_COORDINATOR"}, or {@code "503"} for Registry. */
     public Fault error(String name) {
         return add("error=" + name);
     }
@@ -99,6 +104,7 @@ public final class Requests {
     private Fault add(String kind) {
         Fault fault = new Fault(cluster, brokers, api, kind, options);
         cluster.faults.add(fault);
+        StromExtension.closeAfterTest(fault);
         return fault;
     }
 }

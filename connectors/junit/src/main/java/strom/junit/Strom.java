@@ -1,5 +1,6 @@
 package strom.junit;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -23,9 +24,15 @@ public final class Strom {
     /** The faults whose blocks are open. */
     final Set<Fault> faults = new CopyOnWriteArraySet<>();
 
+    final Logins logins;
+    final boolean hasHttp;
+
     private final List<Broker> brokers = new ArrayList<>();
 
-    private Strom() {}
+    private Strom(EmbeddedStrom annotation) {
+        logins = new Logins(annotation);
+        hasHttp = annotation.http();
+    }
 
     /** The value for {@code bootstrap.servers}. */
     public String bootstrap() {
@@ -35,6 +42,69 @@ public final class Strom {
     /** The brokers, which a test can kill, stop, start and pause. */
     public List<Broker> brokers() {
         return Collections.unmodifiableList(brokers);
+    }
+
+    /** The URL of the schema registry and the HTTP API at a broker that runs. */
+    public String url() {
+        return answering().url();
+    }
+
+    /** Writes a record for each text, such as JSON. */
+    public void produce(String topic, String... values) {
+        to(topic).produce(values);
+    }
+
+    /** Begins records that have a key or headers, or are no text. */
+    public NewRecords to(String topic) {
+        return new NewRecords(this, topic);
+    }
+
+    /** The committed records that a topic has now, partition by partition. */
+    public List<TopicRecord> consume(String topic) {
+        return TopicRecord.in(run(List.of("consume"), topic));
+    }
+
+    /** Those that match a filter, such as {@code "amount > 100"}. */
+    public List<TopicRecord> consume(String topic, String where) {
+        return TopicRecord.in(run(List.of("consume", "--where=" + where), topic));
+    }
+
+    /** Begins a wait of up to 30 seconds: {@code strom.await().commits("billing")}. */
+    public Waits await() {
+        return await(Duration.ofSeconds(30));
+    }
+
+    /** Begins a wait that fails the test after the timeout. */
+    public Waits await(Duration timeout) {
+        return new Waits(this, timeout);
+    }
+
+    /** Adds a permission, such as {@code "ann write topic=orders"}. */
+    public void grant(String acl) {
+        run(Logins.aclCommand("add", acl));
+    }
+
+    /** Takes away a permission that was granted, or one operation of "producer" or "consumer". */
+    public void revoke(String acl) {
+        if (Json.parse(run(Logins.aclCommand("delete", acl))).equals(List.of())) {
+            throw new StromException(
+                    "`" + acl + "` cannot be revoked, because no such permission was granted.");
+        }
+    }
+
+    /** Deletes a topic. Clients create it again unless {@code auto.create.topics.enable=false}. */
+    public void deleteTopic(String topic) {
+        run(List.of("topic", "delete"), topic);
+    }
+
+    /** Compacts a topic now, so that only the newest record of each key is left. */
+    public void compact(String topic) {
+        run(List.of("topic", "compact"), topic);
+    }
+
+    /** Aborts all open transactions, as their timeouts would. */
+    public void abortTransactions() {
+        run(List.of("txn", "abort", "--all", "--yes"));
     }
 
     /** Begins a fault: {@code try (var fault = strom.fault("Produce").loseResponse())}. */
@@ -86,12 +156,13 @@ public final class Strom {
         if (annotation.brokers() < 1) {
             throw new StromException("@EmbeddedStrom needs at least one broker.");
         }
-        Strom strom = new Strom();
+        Strom strom = new Strom(annotation);
         try {
             strom.startBrokers(annotation);
             if (annotation.topics().length > 0) {
                 strom.run(List.of("topic", "create"), annotation.topics());
             }
+            strom.logins.create(strom);
             return strom;
         } catch (RuntimeException error) {
             strom.delete();
@@ -106,11 +177,14 @@ public final class Strom {
 
     /** Runs a command at a broker that answers, and returns its JSON. */
     String run(List<String> words, String... arguments) {
+        return answering().run(words, arguments);
+    }
+
+    Broker answering() {
         return brokers.stream()
                 .filter(Broker::answers)
                 .findFirst()
-                .orElseThrow(() -> new StromException("All brokers are stopped or paused."))
-                .run(words, arguments);
+                .orElseThrow(() -> new StromException("All brokers are stopped or paused."));
     }
 
     /** The number that follows a pattern in the JSON of a command, which has no spaces. */
