@@ -1,6 +1,7 @@
 """The fixture's records, waits, permissions and addresses."""
 
 import asyncio
+import json
 import os
 import socket
 import subprocess
@@ -36,6 +37,16 @@ def test_records_come_back_as_they_were(strom):
     assert [record.value for record in records[1:4]] == [b"\xff\0", b"", None]
     assert records[4].json == {"n": [1, "é"]}
     assert broker.wait_for_records("orders", 5) == records
+
+
+def test_records_with_a_schema_are_decoded_on_request(strom):
+    broker = strom(http=True)
+    schema = {"type": "record", "name": "Order", "fields": [{"name": "count", "type": "int"}]}
+    body, headers = json.dumps({"schema": json.dumps(schema)}).encode(), {"Content-Type": "application/json"}
+    urllib.request.urlopen(urllib.request.Request(f"{broker.url}/subjects/orders-value/versions", body, headers), timeout=60).close()
+    broker.produce("orders", b"\0\0\0\0\1\2", b"\0\0\0\0\1\4")
+    assert [record.json for record in broker.consume("orders", decode=True)] == [{"count": 1}, {"count": 2}]
+    assert broker.wait_for_records("orders", where="count = 2", decode=True)[0].offset == 1
 
 
 def test_a_wait_that_blocks_the_loop_says_so_and_an_awaited_one_lets_it_run(strom):
@@ -96,10 +107,11 @@ def test_a_topic_is_compacted_and_deleted_and_transactions_are_aborted(strom):
         producer.begin_transaction()
         producer.produce("orders", "tea")
         assert producer.flush(60) == 0
+    broker.produce("orders", "jam")
+    assert broker.consume("orders") == []
     assert sorted(broker.abort_transactions()) == ["a", "b"]
     with pytest.raises(KafkaException):
         producers[0].commit_transaction(60)
-    broker.produce("orders", "jam")
     assert [record.text for record in broker.wait_for_records("orders")] == ["jam"]
     broker.delete_topic("orders")
     for each in broker.brokers:

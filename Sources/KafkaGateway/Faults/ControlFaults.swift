@@ -41,7 +41,7 @@ enum ControlFaults: ClusterApi {
                     .reply(
                         context.reply(ControlFaultsResponse(isCurrent ? .none : .requestTimedOut)))
                 }
-            case .listReaders: response.readers = faults.readers.all
+            case .listReaders: response.readers = faults.readers.all(withinMs: request.delayMs)
             case nil: throw Fault.Problem("the action \(request.action) is unknown")
             }
             response.isCompacting = replicas(request, context).contains(

@@ -33,7 +33,7 @@ enum Faulty<Served: FaultableApi>: Api {
         guard !connection.isFromStrom else {
             return beginAllowed(Served.self, request, &frame, context)
         }
-        if key == .fetch { noteReader(of: request, context) }
+        if key == .fetch || key == .listOffsets { noteReader(of: request, context) }
         let faults: FaultTable = context.loop.faults
         let choice: FaultChoice =
             connection.faultChoice
@@ -87,21 +87,16 @@ enum Faulty<Served: FaultableApi>: Api {
     }
 
     private static func noteReader(of request: Request, _ context: RequestContext) {
-        let names: Set<TopicPartition> = Set(
-            Served.partitions(of: request, in: context).compactMap { topic, index in
-                (try? context.loop.find(topic).get()).map {
-                    TopicPartition(topic: $0.name, partition: PartitionIndex(rawValue: index))
-                }
-            })
+        let names: [TopicPartition] = Served.partitions(of: request, in: context).compactMap {
+            topic, index in
+            (try? context.loop.find(topic).get()).map {
+                TopicPartition(topic: $0.name, partition: PartitionIndex(rawValue: index))
+            }
+        }
         let ticket: FetchingConnections.Ticket =
             context.connection.fetching ?? .init(of: context.loop.faults.readers)
         context.connection.fetching = ticket
-        ticket.note(
-            names.map {
-                .init(
-                    clientId: context.header.clientID ?? "", topic: $0.topic,
-                    partition: $0.partition.rawValue)
-            })
+        ticket.note(names, isFetch: key == .fetch, of: context.header.clientID ?? "")
     }
 }
 

@@ -5,7 +5,7 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
 
 import pytest
-from confluent_kafka import Consumer, Producer
+from confluent_kafka import Consumer, Producer, TopicPartition
 from lib.cluster import Node, until
 from lib.commands import strom
 
@@ -47,7 +47,29 @@ def test_a_member_counts_only_when_it_will_skip_no_new_record(broker, topic, pro
     strom(broker, "group", "wait", topic, "--members", "0")
 
 
-def test_a_group_has_committed_everything_also_before_a_marker_and_without_testing():
+def test_a_fetch_from_before_an_eviction_does_not_count(broker, topic):
+    with consumer_of(broker, topic, **{"group.protocol": "consumer"}) as consumer:
+        polled_while(consumer, broker, "group", "wait", topic)
+        add(broker, f"ListOffsets hold --topic {topic} --times all")
+        strom(broker, "group", "evict", topic, "--yes")
+        until(lambda: consumer.poll(0.02) or faults(broker)[0][0], "the consumer looks for the end again")
+        assert f"has not fetched from {topic}:0" in lack(broker, "group", "wait", topic)
+        strom(broker, "fault", "clear")
+
+
+def test_commits_are_not_judged_during_a_rebalance(broker, topic):
+    with consumer_of(broker, topic, **{"heartbeat.interval.ms": 100}) as first:
+        polled_while(first, broker, "group", "wait", topic)
+        first.commit(offsets=[TopicPartition(topic, 0, 0)], asynchronous=False)
+        strom(broker, "group", "wait", topic, "--committed")
+        # The first member does not poll, so it does not join again.
+        with consumer_of(broker, topic):
+            until(lambda: "PreparingRebalance" in strom(broker, "group", "describe", topic), "the rebalance")
+            assert "is in the state PreparingRebalance" in lack(broker, "group", "wait", topic, "--committed")
+            first.poll(1)
+
+
+def test_a_group_has_committed_everything_also_before_aborted_records_and_without_testing():
     with Node([]) as broker:
         strom(broker, "topic", "create", "orders", "--partitions", "2")
         producer = Producer({"bootstrap.servers": broker.bootstrap, "transactional.id": "import"})
@@ -55,10 +77,14 @@ def test_a_group_has_committed_everything_also_before_a_marker_and_without_testi
         producer.begin_transaction()
         producer.produce("orders", "tea", partition=0)
         producer.commit_transaction(60)
+        producer.begin_transaction()
+        producer.produce("orders", "figs", partition=0)
+        assert producer.flush(60) == 0
+        producer.abort_transaction(60)
         with consumer_of(broker, "orders", **{"auto.offset.reset": "earliest", "enable.auto.commit": False}) as consumer:
             record = consumer.poll(60)
             strom(broker, "group", "wait", "orders", "--members", "1")
-            assert "orders:0 has no offset, and ends at 2" in lack(broker, "group", "wait", "orders", "--committed")
+            assert "orders:0 has no offset, and ends at " in lack(broker, "group", "wait", "orders", "--committed")
             consumer.commit(record, asynchronous=False)
         assert strom(broker, "group", "wait", "orders", "--committed") == "orders: has committed everything\n"
         strom(broker, "produce", "orders", "--partition", "1", text="jam\n")

@@ -41,9 +41,12 @@ struct TestingBrokers {
         for broker in brokers { _ = try? ask(broker.probe, to: .catchUp, ControlFaultsRequest()) }
     }
 
-    /// The partitions that consumers are fetching, once for each connection.
-    func readers() throws -> [ControlFaultsResponse.Readers] {
-        try brokers.flatMap { try ask($0.probe, to: .listReaders, ControlFaultsRequest()).readers }
+    /// The partitions that consumers have fetched after a time of this machine, once for each connection.
+    func readers(after time: Timestamp) throws -> [ControlFaultsResponse.Readers] {
+        try brokers.flatMap { broker in
+            let ageMs: Int64 = Timestamp.now().rawValue - time.rawValue
+            return try ask(broker.probe, to: .listReaders, .init(delayMs: ageMs)).readers
+        }
     }
 
     func compact(_ topic: String) throws {

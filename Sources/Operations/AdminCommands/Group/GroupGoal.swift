@@ -2,6 +2,7 @@ import Administration
 import Commands
 import KafkaClient
 import KafkaMessages
+import KafkaProtocol
 import Syscalls
 
 /// Says what a group still lacks, as the end of a sentence about it; nil means nothing.
@@ -10,11 +11,7 @@ struct GroupGoal {
     /// The topics that it must read, beside those that it has.
     let topics: [String]
     let client: KafkaClient
-
-    private struct Reader: Hashable {
-        let clientID: String
-        let partition: PartitionName
-    }
+    let fetches: FirstFetches = FirstFetches()
 
     /// The protocols of groups whose members are given partitions.
     private static let consuming: Set<String> = ["consumer", "share", "streams"]
@@ -34,12 +31,19 @@ struct GroupGoal {
         guard !wanted.isEmpty else { return "has \(Count.of(found, "member")), but no partition" }
         let unowned: [PartitionName] = wanted.filter { !owned.contains($0) }
         guard unowned.isEmpty else { return "has no member for \(Self.list(unowned))" }
-        let unread: [PartitionName] = try withoutPosition(in: described)
-        return unread.isEmpty ? nil : "has not fetched from \(Self.list(unread)) yet"
+        let (unread, isAmbiguous): ([PartitionName], Bool) = try fetches.missing(
+            in: described, by: client)
+        guard !unread.isEmpty else { return nil }
+        return "has not fetched from \(Self.list(unread)) since its rebalance"
+            + (isAmbiguous ? ", or another group with the same client.id has not" : "")
     }
 
     func lackOfCommits() throws -> String? {
         let described: GroupDescription = try client.describeGroup(group)
+        // During a rebalance, the members' topics are not all known.
+        guard described.members.isEmpty || described.state == "Stable" else {
+            return "is in the state \(described.state)"
+        }
         let offsets: [CommittedOffset] = try client.committedOffsets(
             of: group, isShare: described.isShare)
         let own: [String] =
@@ -50,12 +54,14 @@ struct GroupGoal {
         guard !wanted.isEmpty else { return "has neither offsets nor partitions" }
         let lags: [PartitionLag] = try BrokerPoll(client, topics: Set(wanted.map(\.topic)).sorted())
             .lags(in: wanted, after: offsets)
-        let open: [String] = lags.filter { !$0.isCommittedToEnd }.map { lag in
+        let behind: [PartitionLag] = lags.filter { !$0.isCommittedToEnd }
+        guard !behind.allSatisfy({ (try? hasOnlyAborted($0)) == true }) else { return nil }
+        let open: [String] = behind.map { lag in
             "\(lag.topic):\(lag.partition) has "
                 + (lag.committed.map { "the offset \($0)" } ?? "no offset")
                 + (lag.end.map { ", and ends at \($0)" } ?? ", and no leader")
         }
-        return open.isEmpty ? nil : "has not committed everything: \(Self.list(open))"
+        return "has not committed everything: \(Self.list(open))"
     }
 
     private func partitions(of topics: [String]) throws -> [PartitionName] {
@@ -66,38 +72,25 @@ struct GroupGoal {
         }.sorted()
     }
 
-    /// The partitions without a committed offset whose owner has not fetched them; only a broker for tests can tell.
-    ///
-    /// A fetch names no group, and clients often have the same id. So each member of any group needs a connection of its own.
-    private func withoutPosition(in described: GroupDescription) throws -> [PartitionName] {
-        guard !described.isShare, let brokers = TestingBrokers(ifTesting: client),
-            let fetching = try? brokers.readers()
-        else { return [] }
-        var spare: [Reader: Int] = [:]
-        for each in fetching {
-            let partition: PartitionName = PartitionName(each.topic, each.partition)
-            spare[Reader(clientID: each.clientId, partition: partition), default: 0] += 1
-        }
-        let others: [GroupDescription] = try client.groups().filter { $0.id != group }
-            .compactMap { try? client.describeGroup($0.id) }.filter { !$0.isShare }
-        for reader in (others + [described]).flatMap(Self.readers) {
-            spare[reader, default: 0] -= 1
-        }
-        let committed: Set<PartitionName> = Set(
-            try client.committedOffsets(of: group, isShare: false).map(\.place))
-        return Self.readers(in: described).filter {
-            spare[$0] ?? 0 < 0 && !committed.contains($0.partition)
-        }.map(\.partition).sorted()
-    }
-
-    private static func readers(in group: GroupDescription) -> [Reader] {
-        group.members.flatMap { member in
-            member.assignment.flatMap { topic in
-                topic.partitions.map {
-                    Reader(clientID: member.clientID, partition: PartitionName(topic.topic, $0))
-                }
+    /// Whether the broker's count is only of aborted records, which a consumer does not get and so need not commit.
+    private func hasOnlyAborted(_ lag: PartitionLag) throws -> Bool {
+        guard let end = lag.end else { return false }
+        var next: Offset =
+            try lag.committed.map { Offset(rawValue: $0) }
+            ?? client.offset(.beginning, topic: lag.topic, partition: lag.partition)
+        while next.rawValue < end {
+            var hasRecord: Bool = false
+            let after: Offset = try client.fetch(
+                topic: lag.topic, partition: lag.partition, from: next, maxWaitMs: 0,
+                maxBytes: 64 << 10, isolation: .readCommitted
+            ).forEachRecord { _, _ in
+                hasRecord = true
+                return false
             }
+            guard !hasRecord, after > next else { return false }
+            next = after
         }
+        return true
     }
 
     private static func list(_ partitions: [PartitionName]) -> String {

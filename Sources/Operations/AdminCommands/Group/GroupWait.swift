@@ -17,6 +17,9 @@ struct GroupWait: ParsableCommand {
             So a record that is written afterwards is read, also with
             auto.offset.reset=latest.
 
+            A group's topics are those of which it has partitions or offsets. Name others
+            with --topic, such as one that is created later.
+
             After --timeout, which is 30 seconds by default, it fails with what it saw.
 
             EXAMPLES
@@ -67,7 +70,8 @@ struct GroupWait: ParsableCommand {
             }
             return committed ? try goal.lackOfCommits() : nil
         } catch ClientError.noSuchGroup {
-            return members == 0 && !committed ? nil : "does not exist"
+            return members == 0 && !committed
+                ? nil : "does not exist; a consumer may join only when one of its topics exists"
         } catch ClientError.noSuchTopic(let name) {
             return "lacks the topic \(name), because that does not exist"
         }

@@ -59,7 +59,7 @@ package struct PartitionLag {
         return min(max(end - max(committed, start), 0), shareLag ?? .max)
     }
 
-    /// Whether no record is left after the committed offset; markers and aborted records do not count.
+    /// Whether no record is left after the committed offset; markers do not count.
     package var isCommittedToEnd: Bool { backlog?.unread == 0 }
 
     /// The sum of the lags; nil if the group has no offset at all, or the end of a partition is not known.

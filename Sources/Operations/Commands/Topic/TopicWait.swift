@@ -65,7 +65,8 @@ struct TopicWait: ParsableCommand {
             guard !run.isOver else { break }
             try wait.check(
                 for: subject(missing: run.left, seen),
-                advice: "`\(commandLine("consume", topic))` prints all records.")
+                advice: "`\(commandLine("consume", topic))` prints all records, "
+                    + "or names an open transaction that holds them back.")
             try run.addNewPartitions(of: source)
         }
         try decoder.finish()

@@ -40,14 +40,18 @@ class Events(ABC):
         lines: str = "".join(line_of(value, key, headers, partition, timestamp) for value in values)
         self._reach().run(["produce", "--records"], topic, text=lines)
 
-    def consume(self, topic: str, *, where: Optional[str] = None) -> List[Record]:
-        """The committed records that a topic has now, partition by partition. `where` is a filter such as "amount > 100"."""
-        return [record_of(line) for line in self._run(["consume", *_options(where=where)], topic)]
+    def consume(self, topic: str, *, where: Optional[str] = None, decode: bool = False) -> List[Record]:
+        """The records that a consumer with read_committed can get now, partition by partition.
 
-    def wait_for_records(self, topic: str, count: int = 1, *, where: Optional[str] = None, timeout: float = 30) -> List[Record]:
+        `where` is a filter such as "amount > 100". With `decode`, keys and values that have a schema become JSON.
+        """
+        words: List[str] = ["consume", "--isolation-level=read_committed", *_options(where=where), *["--decode"] * decode]
+        return [record_of(line) for line in self._run(words, topic)]
+
+    def wait_for_records(self, topic: str, count: int = 1, *, where: Optional[str] = None, decode: bool = False, timeout: float = 30) -> List[Record]:
         """Waits until a topic has so many committed records, or so many that match `where`, and returns them."""
         __tracebackhide__: bool = True
-        lines: List[Any] = self._wait("wait_for_records", ["topic", "wait", *_options(count=count, where=where)], topic, timeout)
+        lines: List[Any] = self._wait("wait_for_records", ["topic", "wait", *_options(count=count, where=where), *["--decode"] * decode], topic, timeout)
         return [record_of(line) for line in lines]
 
     def wait_for_members(self, group: str, count: Optional[int] = None, *, topic: Optional[str] = None, timeout: float = 30) -> None:

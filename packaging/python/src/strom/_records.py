@@ -58,4 +58,6 @@ def _field(name: str, content: Content) -> Dict[str, Optional[str]]:
 def _bytes(line: Mapping[str, Any], name: str) -> Optional[bytes]:
     if line.get(f"{name}64") is not None:
         return base64.b64decode(line[f"{name}64"])
+    if f"{name}Schema" in line:
+        return json.dumps(line[name], separators=(",", ":"), ensure_ascii=False).encode()
     return None if line.get(name) is None else str(line[name]).encode()

@@ -21,6 +21,9 @@ public final class Strom {
     private static final Pattern UNKNOWN_SETTING =
             Pattern.compile("\\S+ is not a setting and has no effect[^\n\"]*");
 
+    /** Without it, {@code strom consume} would wait for the end of an open transaction. */
+    private static final String COMMITTED = "--isolation-level=read_committed";
+
     /** The faults whose blocks are open. */
     final Set<Fault> faults = new CopyOnWriteArraySet<>();
 
@@ -61,12 +64,12 @@ public final class Strom {
 
     /** The committed records that a topic has now, partition by partition. */
     public List<TopicRecord> consume(String topic) {
-        return TopicRecord.in(run(List.of("consume"), topic));
+        return TopicRecord.in(run(List.of("consume", COMMITTED), topic));
     }
 
     /** Those that match a filter, such as {@code "amount > 100"}. */
     public List<TopicRecord> consume(String topic, String where) {
-        return TopicRecord.in(run(List.of("consume", "--where=" + where), topic));
+        return TopicRecord.in(run(List.of("consume", COMMITTED, "--where=" + where), topic));
     }
 
     /** Begins a wait of up to 30 seconds: {@code strom.await().commits("billing")}. */
