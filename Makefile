@@ -15,8 +15,9 @@ PROGRAM = $(if $(STROM),,release)
 PYTEST = compat-tests/.venv/bin/pytest -c compat-tests/pyproject.toml $(if $(MINUTES),--minutes $(MINUTES))
 # `make run` serves HTTP if the system has the library for it.
 HTTP = $(shell scripts/install-dependencies --check libmicrohttpd12 && echo --http auto)
-# The last release, whose clusters this build must upgrade node by node: version 0.5.0.
-RELEASED = d503ab91
+# This build must upgrade the clusters of the last release, 0.6.0, node by node, and those of 0.5.0 too.
+RELEASED = 2010156b
+OLDEST = d503ab91
 
 .DEFAULT_GOAL := help
 .PHONY: help run program run-dependencies suite-dependencies all-dependencies build release check test test-extra test-release test-long arm test-arm microbench unit test-build probes test-probes clients simulate-build test-dependencies sanitize lint format generate docs site simulate compat containers conformance fuzz million churn bank tier kernel-tls kubelet faults diskless operator upgrade bench bench-full bench-build bench-test connectors package package-test install dependencies clean
@@ -181,8 +182,10 @@ diskless: $(PROGRAM) clients ## Tests diskless topics, and then kills, pauses an
 operator: $(PROGRAM) clients ## Follows the manual's procedures on three to five nodes under load, once or for MINUTES.
 	$(PYTEST) compat-tests/operations/procedures/test_procedures.py compat-tests/operations/procedures/test_password.py $(ARGS)
 
-BEFORE = $(or $(STROM_BEFORE),.build-$(RELEASED)/strom)
-upgrade: $(PROGRAM) clients $(BEFORE) ## Upgrades clusters of the last release under load; builds it unless STROM_BEFORE=PATH names it.
+LAST = $(or $(STROM_LAST),.build-$(RELEASED)/strom)
+BEFORE = $(or $(STROM_BEFORE),.build-$(OLDEST)/strom)
+upgrade: $(PROGRAM) clients $(LAST) $(BEFORE) ## Upgrades clusters of 0.6.0 and 0.5.0 under load; builds them unless STROM_LAST=PATH and STROM_BEFORE=PATH name them.
+	STROM_BEFORE=$(abspath $(LAST)) $(PYTEST) $(wildcard compat-tests/operations/procedures/test_upgrade*.py) $(ARGS)
 	STROM_BEFORE=$(abspath $(BEFORE)) $(PYTEST) compat-tests -m upgrade $(ARGS)
 
 .build-%/strom:
@@ -196,7 +199,7 @@ fuzz: $(PROGRAM) ## Tests the release build with hostile connections.
 	compat-tests/gateway/fuzz/run
 	compat-tests/gateway/fuzz/values
 
-bench: release clients $(BEFORE) ## Measures the main workloads beside the last release in about half an hour (PAGE=benchmarks/report.md updates that page).
+bench: release clients $(BEFORE) ## Measures the main workloads beside 0.5.0 in about half an hour (PAGE=benchmarks/report.md updates that page).
 	benchmarks/run --strom strom=$(or $(STROM),.build/release/strom) --strom release=$(BEFORE) $(if $(PAGE),--page $(PAGE)) $(ARGS)
 
 bench-full: release clients ## Measures all workloads in HOURS (3) (ARGS=--resume continues an interrupted run).
@@ -233,4 +236,4 @@ dependencies: ## Installs what the build needs with apt or dnf, or lists it.
 	scripts/install-dependencies
 
 clean: ## Deletes all build products.
-	rm -rf .build .build-quick .build-arm .build-address .build-thread .build-site .build-$(RELEASED) dist compat-tests/out
+	rm -rf .build .build-quick .build-arm .build-address .build-thread .build-site .build-$(RELEASED) .build-$(OLDEST) dist compat-tests/out

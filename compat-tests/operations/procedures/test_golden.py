@@ -36,7 +36,7 @@ PARTITIONS, GROUP, COMMITTED_OFFSET = 3, "billing", 7
 # What readers of committed records get of each partition of "orders".
 ORDERS = [b"plain-%d" % number for number in range(10)] + [b"committed", b"last"]
 # The level of strom.cluster.version once all nodes have started. The three in the middle have written 1, 2 and 3.
-LEVELS = {"20ceb15": 0, "af1d1d95": 4, "a78bd698": 4, "850bf901": 4, "d503ab91": 4}
+LEVELS = {"20ceb15": 0, "af1d1d95": 4, "a78bd698": 4, "850bf901": 4, "d503ab91": 4, "2010156b": 5}
 ROWS = {b"kept": b"new"}
 
 

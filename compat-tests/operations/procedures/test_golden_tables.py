@@ -22,7 +22,7 @@ from lib.strom import ROOT, Broker
 
 ARCHIVES = Path(ROOT, "Tests/Golden/tables")
 # Whether each release can load files and alter tables.
-LOADS = {"850bf901": False, "d503ab91": True}
+LOADS = {"850bf901": False, "d503ab91": True, "2010156b": True}
 # Nothing may expire, however old the archives become.
 SETTINGS = [*SERVED, "log.retention.ms=-1", "offsets.topic.num.partitions=1", "transaction.state.log.num.partitions=1"]
 KEYS = range(20)

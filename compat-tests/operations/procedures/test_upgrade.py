@@ -18,7 +18,7 @@ from .procedures import Operator
 from .trial import trial
 
 AFTERWARDS = (procedures.dead_machine, procedures.backup_after_power_cut, procedures.new_disks, procedures.growth)
-LEVEL_BEFORE = 4
+LEVELS = {"0.5.0": 4, "0.6.0": 5}
 
 
 @pytest.mark.upgrade
@@ -31,6 +31,10 @@ def test_upgrade_under_load(has_named_voters, seed) -> None:
                      upgrade_node, procedures.power_cut, new_features, *[take_node_back] * 3, mixed_restarts,
                      upgrade_node, upgrade_node, refused_upgrade, upgrade_node, procedures.power_cut, raise_levels, *AFTERWARDS):
             this.perform(step)
+
+
+def level_before() -> int:
+    return LEVELS[run([os.environ["STROM_BEFORE"], "--version"]).stdout.split()[-1]]
 
 
 def restart_as(operator: Operator, machine: Machine, program: str | None) -> None:
@@ -56,8 +60,9 @@ def run_new(operator: Operator, line: str) -> subprocess.CompletedProcess[str]:
 
 def new_features(operator: Operator) -> None:
     """What would close the way back is refused, and what is allowed leaves it open."""
-    done = run_new(operator, "topic create modern --config strom.table.created=1,1")
-    assert "strom cluster upgrade" in done.stderr, done
+    if level_before() < 5:
+        done = run_new(operator, "topic create modern --config strom.table.created=1,1")
+        assert "strom cluster upgrade" in done.stderr, done
     for line in "config set --group workers share.auto.offset.reset=earliest", "cluster rebalance --execute --wait":
         done = run_new(operator, line)
         assert done.returncode == 0, done
@@ -88,11 +93,11 @@ def mixed_restarts(operator: Operator) -> None:
 def refused_upgrade(operator: Operator) -> None:
     """The levels stay while a node has the earlier build."""
     run_new(operator, "cluster upgrade")
-    assert operator.console.cluster_version() == LEVEL_BEFORE, "the level was raised beside a node that does not have it"
+    assert operator.console.cluster_version() == level_before(), "the level was raised beside a node that does not have it"
 
 
 def raise_levels(operator: Operator) -> None:
     """`strom cluster upgrade` raises the levels."""
     operator.fleet.program = None
-    assert operator.console.cluster_version() == LEVEL_BEFORE, "the level has risen by itself"
+    assert operator.console.cluster_version() == level_before(), "the level has risen by itself"
     operator.console.raise_levels()

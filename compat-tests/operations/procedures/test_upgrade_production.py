@@ -13,6 +13,8 @@ from confluent_kafka import OFFSET_BEGINNING, Consumer, Producer, TopicPartition
 from lib.cluster import Cluster, Node, free_ports, until
 from lib.commands import run, strom
 
+from .test_upgrade import level_before
+
 pytestmark = pytest.mark.upgrade
 PARTITIONS = 6
 CHECKLIST = [
@@ -95,7 +97,7 @@ def test_a_cluster_with_the_settings_for_production_upgrades_node_by_node(tmp_pa
                 node.restart()
                 assert "orders" in cluster.metrics(node)
             await_writes()
-            assert "strom.cluster.version  4     6" in cluster.do("cluster upgrade")
+            assert f"strom.cluster.version  {level_before()}     6" in cluster.do("cluster upgrade")
             await_writes()
         finally:
             ended.set()
