@@ -8,12 +8,12 @@ package enum ConsumerProtocol {
 
     /// Decodes a member's JoinGroup metadata; nil if it is not in the consumer protocol's format.
     package static func subscription(_ bytes: [UInt8]) -> ConsumerProtocolSubscription? {
-        read(bytes)
+        ConsumerProtocolSubscription(versioned: bytes)
     }
 
     /// Decodes an assignment of SyncGroup; nil if it is not in the consumer protocol's format.
     package static func assignment(_ bytes: [UInt8]) -> ConsumerProtocolAssignment? {
-        read(bytes)
+        ConsumerProtocolAssignment(versioned: bytes)
     }
 
     /// The version that these bytes say they have, as far as it is known.
@@ -29,12 +29,5 @@ package enum ConsumerProtocol {
         writer.writeVersioned(assignment, version: version)
         let written = writer.buffer.bytes
         return unsafe written.withUnsafeBytes { unsafe Array($0) }
-    }
-
-    private static func read<Content: Message>(_ bytes: [UInt8]) -> Content? {
-        let span = bytes.span
-        var reader = unsafe ByteReader(
-            span.bytes, budget: ByteReader.budget(forFrameOf: bytes.count))
-        return try? Content(versionedFrom: &reader)
     }
 }

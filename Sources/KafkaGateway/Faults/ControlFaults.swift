@@ -5,6 +5,7 @@ import Configuration
 import KafkaMessages
 import KafkaProtocol
 import LogEngine
+import Syscalls
 
 /// ControlFaults (key 10077, Strom's own): manages the faults of the broker that is asked, and its other aids for tests.
 ///
@@ -41,7 +42,8 @@ enum ControlFaults: ClusterApi {
                     .reply(
                         context.reply(ControlFaultsResponse(isCurrent ? .none : .requestTimedOut)))
                 }
-            case .listReaders: response.readers = faults.readers.all(withinMs: request.delayMs)
+            case .listReaders:
+                (response.readers, response.nowMs) = (faults.readers.all, Timestamp.now().rawValue)
             case nil: throw Fault.Problem("the action \(request.action) is unknown")
             }
             response.isCompacting = replicas(request, context).contains(

@@ -3,7 +3,7 @@ import KafkaProtocol
 import LogEngine
 import Syscalls
 
-/// Since when each connection is known to read each of its partitions, for `strom group wait`.
+/// From when to when each connection is known to have read each of its partitions, for `strom group wait`.
 ///
 /// A member that has a partition may still be looking for its end. With `auto.offset.reset=latest` it would skip what a
 /// test writes meanwhile, and only a fetch after its rebalance shows that it has found its place. aiokafka goes on fetching
@@ -11,12 +11,16 @@ import Syscalls
 final class FetchingConnections: Sendable {
     private struct Reader {
         let clientID: String
-        var lastRequests: [TopicPartition: Instant] = [:]
-        var fetches: [TopicPartition: Instant] = [:]
+        var lastRequests: [TopicPartition: (time: Timestamp, isFetch: Bool)] = [:]
+        /// A read begins with the first fetch, and anew with a ListOffsets that a fetch follows.
+        var reads: [TopicPartition: (began: Timestamp, last: Timestamp)] = [:]
 
-        mutating func note(_ partition: TopicPartition, isFetch: Bool, at now: Instant) {
-            let before: Instant? = lastRequests.updateValue(now, forKey: partition)
-            if isFetch { fetches[partition] = before ?? now }
+        mutating func note(_ partition: TopicPartition, isFetch: Bool, at now: Timestamp) {
+            let before: (time: Timestamp, isFetch: Bool) =
+                lastRequests.updateValue((now, isFetch), forKey: partition) ?? (now, false)
+            guard isFetch else { return }
+            let began: Timestamp? = before.isFetch ? reads[partition]?.began : nil
+            reads[partition] = (began ?? before.time, before.time)
         }
     }
 
@@ -34,7 +38,7 @@ final class FetchingConnections: Sendable {
         }
 
         func note(_ partitions: [TopicPartition], isFetch: Bool, of clientID: String) {
-            let (id, now): (ObjectIdentifier, Instant) = (ObjectIdentifier(self), .now())
+            let (id, now): (ObjectIdentifier, Timestamp) = (ObjectIdentifier(self), .now())
             owner.readers.withLock { readers in
                 for partition in partitions {
                     readers[id, default: Reader(clientID: clientID)].note(
@@ -46,12 +50,14 @@ final class FetchingConnections: Sendable {
 
     private let readers: Lock<[ObjectIdentifier: Reader]> = Lock([:])
 
-    /// One element for each connection and each partition that it has fetched within so many milliseconds.
-    func all(withinMs limitMs: Int64) -> [ControlFaultsResponse.Readers] {
-        let now: Instant = .now()
-        return readers.withLock { Array($0.values) }.flatMap { reader in
-            reader.fetches.filter { now.milliseconds(since: $0.value) < limitMs }.keys.map {
-                .init(clientId: reader.clientID, topic: $0.topic, partition: $0.partition.rawValue)
+    /// One element for each connection and each partition that it has fetched.
+    var all: [ControlFaultsResponse.Readers] {
+        readers.withLock { Array($0.values) }.flatMap { reader in
+            reader.reads.map { name, read in
+                .init(
+                    clientId: reader.clientID, topic: name.topic,
+                    partition: name.partition.rawValue, beganMs: read.began.rawValue,
+                    readMs: read.last.rawValue)
             }
         }
     }

@@ -1,4 +1,3 @@
-import Bytes
 import KafkaMessages
 
 /// The description of a group of any type.
@@ -26,6 +25,8 @@ package struct GroupDescription: Sendable {
         /// The type of group whose protocol it speaks.
         package let type: String
         package let assignment: [GroupPartitions]
+        /// The topics that it has subscribed to by name; a classic member of librdkafka tells only of those that exist.
+        package var subscription: [String] = []
         /// Nil outside a streams group.
         package var tasks: Tasks?
     }
@@ -100,7 +101,10 @@ extension GroupDescription {
                 id: member.memberId, instanceID: member.groupInstanceId,
                 clientID: member.clientId, host: Self.host(member.clientHost), epoch: nil,
                 type: "classic",
-                assignment: isOfConsumers ? Self.partitions(member.memberAssignment) : [])
+                assignment: isOfConsumers ? Self.partitions(member.memberAssignment) : [],
+                subscription: isOfConsumers
+                    ? ConsumerProtocolSubscription(versioned: member.memberMetadata)?.topics ?? []
+                    : [])
         }
     }
 
@@ -120,7 +124,7 @@ extension GroupDescription {
                 type: member.memberType == 0 ? "classic" : "consumer",
                 assignment: member.assignment.topicPartitions.map { topic in
                     GroupPartitions(topic: topic.topicName, partitions: topic.partitions)
-                })
+                }, subscription: member.subscribedTopicNames)
         }
     }
 
@@ -132,7 +136,7 @@ extension GroupDescription {
                 host: Self.host(member.clientHost), epoch: member.memberEpoch, type: "share",
                 assignment: member.assignment.topicPartitions.map {
                     GroupPartitions(topic: $0.topicName, partitions: $0.partitions)
-                })
+                }, subscription: member.subscribedTopicNames)
         }
         self.init(
             id: group.groupId, type: "share", state: group.groupState, protocolType: "share",
@@ -183,10 +187,7 @@ extension GroupDescription {
 
     /// Decodes the assignment of a member of a classic group; the result is empty if it cannot be read.
     private static func partitions(_ assignment: [UInt8]) -> [GroupPartitions] {
-        let span = assignment.span
-        var reader = unsafe ByteReader(
-            span.bytes, budget: ByteReader.budget(forFrameOf: assignment.count))
-        let told = try? ConsumerProtocolAssignment(versionedFrom: &reader)
+        let told = ConsumerProtocolAssignment(versioned: assignment)
         return (told?.assignedPartitions ?? []).map { topic in
             GroupPartitions(topic: topic.topic, partitions: topic.partitions)
         }

@@ -17,7 +17,7 @@ package enum FaultAction: Int8, Sendable {
     case compact = 7
     /// Answers when the broker has all metadata that was acknowledged before.
     case catchUp = 8
-    /// Lists the partitions that consumers have fetched within the last `delayMs`.
+    /// Lists the partitions that consumers have fetched, once for each connection.
     case listReaders = 9
 }
 

@@ -52,6 +52,14 @@ extension ByteWriter {
 }
 
 extension Message {
+    /// Nil for bytes that are not a version and such a message.
+    package init?(versioned bytes: [UInt8]) {
+        let span: Span<UInt8> = bytes.span
+        var reader: ByteReader = unsafe ByteReader(
+            span.bytes, budget: ByteReader.budget(forFrameOf: bytes.count))
+        try? self.init(versionedFrom: &reader)
+    }
+
     /// Reads what ``ByteWriter/writeVersioned(_:version:)`` writes.
     ///
     /// An unknown newer version is read as the newest known one, as Kafka does in the consumer protocol.

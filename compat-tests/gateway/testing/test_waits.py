@@ -9,7 +9,7 @@ from confluent_kafka import Consumer, Producer, TopicPartition
 from lib.cluster import Node, until
 from lib.commands import strom
 
-from .brokers import add, faults
+from .brokers import add, cluster_for_tests, faults
 
 
 def lack(broker, *words):
@@ -55,6 +55,55 @@ def test_a_fetch_from_before_an_eviction_does_not_count(broker, topic):
         until(lambda: consumer.poll(0.02) or faults(broker)[0][0], "the consumer looks for the end again")
         assert f"has not fetched from {topic}:0" in lack(broker, "group", "wait", topic)
         strom(broker, "fault", "clear")
+
+
+def test_a_reader_without_a_group_does_not_stand_in_for_a_member(broker, topic):
+    strom(broker, "produce", topic, text="tea\n")
+    with closing(Consumer({"bootstrap.servers": broker.bootstrap, "group.id": "unused"})) as reader:
+        reader.assign([TopicPartition(topic, 0, 0)])
+        assert reader.poll(60).value() == b"tea"
+        add(broker, f"ListOffsets hold --topic {topic} --times all")
+        with consumer_of(broker, topic) as consumer:
+            until(lambda: consumer.poll(0.02) or faults(broker)[0][0], "the member looks for the end")
+            assert f"has not fetched from {topic}:0" in strom(broker, "group", "wait", topic, "--timeout", "2s", code=1)
+            strom(broker, "fault", "clear")
+            polled_while(consumer, broker, "group", "wait", topic)
+
+
+def test_another_group_that_has_paused_holds_up_no_wait(broker, topic):
+    with consumer_of(broker, topic, **{"group.id": f"{topic}-other"}) as other:
+        polled_while(other, broker, "group", "wait", f"{topic}-other")
+        other.pause(other.assignment())
+        # The first record ends its last fetch.
+        strom(broker, "produce", topic, text="tea\n")
+        with consumer_of(broker, topic) as consumer:
+            polled_while(consumer, broker, "group", "wait", topic)
+            strom(broker, "produce", topic, text="jam\n")
+            assert consumer.poll(60).value() == b"jam"
+
+
+def test_a_group_lacks_a_subscribed_topic_that_does_not_exist(broker, topic):
+    with consumer_of(broker, topic, **{"group.protocol": "consumer", "auto.offset.reset": "earliest"}) as consumer:
+        consumer.subscribe([topic, f"{topic}-later"])
+        polled_while(consumer, broker, "group", "wait", topic, "--topic", topic)
+        assert f"lacks the topic {topic}-later" in lack(broker, "group", "wait", topic)
+        # The consumer does not poll, so it cannot take the new partition.
+        strom(broker, "produce", f"{topic}-later", text="tea\n")
+        lack(broker, "group", "wait", topic, "--committed")
+
+
+@pytest.mark.parametrize("protocol", ["classic", "consumer"])
+def test_a_member_with_a_pattern_skips_no_record_of_a_cluster(protocol):
+    with cluster_for_tests(3) as cluster:
+        broker = cluster.nodes[0]
+        strom(broker, "topic", "create", "orders", "--partitions", "6")
+        with consumer_of(broker, "^ord.*", **{"group.id": "billing", "group.protocol": protocol}) as consumer:
+            polled_while(consumer, broker, "group", "wait", "billing")
+            for partition in range(6):
+                strom(broker, "produce", "orders", "--partition", str(partition), text="tea\n")
+            assert sorted(consumer.poll(60).partition() for _ in range(6)) == list(range(6))
+            consumer.commit(asynchronous=False)
+            strom(broker, "group", "wait", "billing", "--committed")
 
 
 def test_commits_are_not_judged_during_a_rebalance(broker, topic):

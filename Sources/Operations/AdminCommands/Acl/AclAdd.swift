@@ -47,7 +47,7 @@ struct AclAdd: ParsableCommand {
             Notice.print("these ACLs would be added")
         } else {
             try client.createAcls(acls)
-            TestingBrokers(ifTesting: client)?.awaitMetadata()
+            TestingBrokers.awaitMetadata(client)
         }
         let added: [Acl] = try client.withWarnings(acls)
         try AclList.print(added, asJSON: options.json)

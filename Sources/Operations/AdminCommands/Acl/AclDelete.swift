@@ -46,7 +46,7 @@ struct AclDelete: ParsableCommand {
         let client: KafkaClient = try options.client()
         let deleted: [Acl] =
             try dryRun.isOn ? preview(by: client) : client.deleteAcls(matching: filters())
-        if !dryRun.isOn { TestingBrokers(ifTesting: client)?.awaitMetadata() }
+        if !dryRun.isOn { TestingBrokers.awaitMetadata(client) }
         guard !deleted.isEmpty || options.json else {
             return try Output.print(["nothing to do: no ACL matches"])
         }

@@ -25,27 +25,34 @@ struct TestingBrokers {
         }
     }
 
-    /// Nil for a cluster that is not for tests, or that does not answer.
-    init?(ifTesting client: KafkaClient) {
-        guard (try? client.connection())?.offers(ControlFaultsRequest.self) == true,
-            let brokers = try? client.answeringBrokers()
-        else { return nil }
+    /// Nil for a cluster that is not for tests.
+    init?(ifTesting client: KafkaClient) throws {
+        guard try client.connection().offers(ControlFaultsRequest.self) else { return nil }
         self.client = client
-        self.brokers = brokers
+        brokers = try client.answeringBrokers()
     }
 
     /// Waits until all brokers know what was changed before, so that a test's next step meets it everywhere.
     ///
     /// That is only an aid, so a user who may not ask for it gets no error.
-    func awaitMetadata() {
-        for broker in brokers { _ = try? ask(broker.probe, to: .catchUp, ControlFaultsRequest()) }
+    static func awaitMetadata(_ client: KafkaClient) {
+        guard let testing = try? TestingBrokers(ifTesting: client) else { return }
+        for broker in testing.brokers {
+            _ = try? testing.ask(broker.probe, to: .catchUp, ControlFaultsRequest())
+        }
     }
 
-    /// The partitions that consumers have fetched after a time of this machine, once for each connection.
-    func readers(after time: Timestamp) throws -> [ControlFaultsResponse.Readers] {
-        try brokers.flatMap { broker in
-            let ageMs: Int64 = Timestamp.now().rawValue - time.rawValue
-            return try ask(broker.probe, to: .listReaders, .init(delayMs: ageMs)).readers
+    /// The partitions that consumers have fetched, once for each connection, and the brokers' time.
+    ///
+    /// Nil for a user who may not ask.
+    func readers() throws -> (all: [ControlFaultsResponse.Readers], nowMs: Int64)? {
+        do {
+            let answers: [ControlFaultsResponse] = try brokers.map {
+                try ask($0.probe, to: .listReaders, ControlFaultsRequest())
+            }
+            return (answers.flatMap(\.readers), answers.map(\.nowMs).max() ?? 0)
+        } catch ClientError.refused(let code, _, _) where code.deniedResource != nil {
+            return nil
         }
     }
 

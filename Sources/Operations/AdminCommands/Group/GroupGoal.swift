@@ -8,7 +8,7 @@ import Syscalls
 /// Says what a group still lacks, as the end of a sentence about it; nil means nothing.
 struct GroupGoal {
     let group: String
-    /// The topics that it must read, beside those that it has.
+    /// The topics to judge; if there are none, those that it subscribes to, or has partitions or offsets of.
     let topics: [String]
     let client: KafkaClient
     let fetches: FirstFetches = FirstFetches()
@@ -27,14 +27,16 @@ struct GroupGoal {
         guard described.state == "Stable" else { return "is in the state \(described.state)" }
         guard Self.consuming.contains(described.protocolType) else { return nil }
         let owned: Set<PartitionName> = Set(GroupReport.owners(described).keys)
-        let wanted: [PartitionName] = try partitions(of: topics + owned.map(\.topic))
+        let wanted: [PartitionName] = try partitions(
+            of: topics.isEmpty ? Self.topics(of: described) : topics)
         guard !wanted.isEmpty else { return "has \(Count.of(found, "member")), but no partition" }
         let unowned: [PartitionName] = wanted.filter { !owned.contains($0) }
         guard unowned.isEmpty else { return "has no member for \(Self.list(unowned))" }
         let (unread, isAmbiguous): ([PartitionName], Bool) = try fetches.missing(
             in: described, by: client)
-        guard !unread.isEmpty else { return nil }
-        return "has not fetched from \(Self.list(unread)) since its rebalance"
+        let awaited: [PartitionName] = unread.filter(Set(wanted).contains)
+        guard !awaited.isEmpty else { return nil }
+        return "has not fetched from \(Self.list(awaited)) since its rebalance"
             + (isAmbiguous ? ", or another group with the same client.id has not" : "")
     }
 
@@ -46,8 +48,7 @@ struct GroupGoal {
         }
         let offsets: [CommittedOffset] = try client.committedOffsets(
             of: group, isShare: described.isShare)
-        let own: [String] =
-            offsets.map(\.place.topic) + GroupReport.owners(described).keys.map(\.topic)
+        let own: [String] = offsets.map(\.place.topic) + Self.topics(of: described)
         // The offsets of a deleted topic go only after a while.
         let existing: [String] = try Set(own).filter { try client.hasTopic($0) }
         let wanted: [PartitionName] = try partitions(of: topics.isEmpty ? existing : topics)
@@ -62,6 +63,10 @@ struct GroupGoal {
                 + (lag.end.map { ", and ends at \($0)" } ?? ", and no leader")
         }
         return "has not committed everything: \(Self.list(open))"
+    }
+
+    private static func topics(of group: GroupDescription) -> [String] {
+        group.members.flatMap { $0.subscription + $0.assignment.map(\.topic) }
     }
 
     private func partitions(of topics: [String]) throws -> [PartitionName] {

@@ -17,8 +17,9 @@ struct GroupWait: ParsableCommand {
             So a record that is written afterwards is read, also with
             auto.offset.reset=latest.
 
-            A group's topics are those of which it has partitions or offsets. Name others
-            with --topic, such as one that is created later.
+            A group's topics are those that its members subscribe to, and those of which
+            it has offsets. By default, librdkafka does not subscribe to a topic until it
+            has seen that the topic exists, so name such a topic with --topic.
 
             After --timeout, which is 30 seconds by default, it fails with what it saw.
 
@@ -37,7 +38,7 @@ struct GroupWait: ParsableCommand {
     @Flag(help: "Wait until the group has committed all records of its topics.")
     var committed: Bool = false
 
-    @Option(help: "A topic that the group must read; can be repeated. (default: those that it has)")
+    @Option(help: "Wait for this topic; can be repeated. (default: all topics of the group)")
     var topic: [String] = []
 
     @OptionGroup var options: ClientOptions

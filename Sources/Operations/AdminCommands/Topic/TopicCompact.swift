@@ -31,7 +31,7 @@ struct TopicCompact: ParsableCommand {
             options, for: "compacts nothing on request")
         _ = try brokers.client.topic(topic)
         if !dryRun.isOn {
-            brokers.awaitMetadata()
+            TestingBrokers.awaitMetadata(brokers.client)
             let wait: Wait = Wait(limitMs: options.timeout.milliseconds) { Notice.print($0) }
             try brokers.compact(topic)
             while try brokers.isCompacting(topic) {

@@ -52,7 +52,7 @@ struct TopicDelete: ParsableCommand {
             ?? names
         if let matching, names.isEmpty, !ifExists { throw Failure.noMatch(matching) }
         let tables = try LakeClient(beside: client)?.filledTables() ?? [:]
-        defer { if !dryRun.isOn { TestingBrokers(ifTesting: client)?.awaitMetadata() } }
+        defer { if !dryRun.isOn { TestingBrokers.awaitMetadata(client) } }
         try Each.delete(names, dryRun, asJSON: options.json) { name in
             do {
                 guard !dryRun.isOn else {

@@ -16,10 +16,11 @@ package struct ControlFaultsResponse: ResponseMessage {
     package var isTaken: Bool = false
     package var isCompacting: Bool = false
     package var readers: [Readers] = []
+    package var nowMs: Int64 = 0
 
     package init() {}
 
-    package init(errorCode: Int16 = 0, errorMessage: String? = nil, lastId: Int32 = 0, faults: [Faults] = [], counts: [Int64] = [], isTaken: Bool = false, isCompacting: Bool = false, readers: [Readers] = []) {
+    package init(errorCode: Int16 = 0, errorMessage: String? = nil, lastId: Int32 = 0, faults: [Faults] = [], counts: [Int64] = [], isTaken: Bool = false, isCompacting: Bool = false, readers: [Readers] = [], nowMs: Int64 = 0) {
         self.errorCode = errorCode
         self.errorMessage = errorMessage
         self.lastId = lastId
@@ -28,6 +29,7 @@ package struct ControlFaultsResponse: ResponseMessage {
         self.isTaken = isTaken
         self.isCompacting = isCompacting
         self.readers = readers
+        self.nowMs = nowMs
     }
 
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
@@ -39,6 +41,7 @@ package struct ControlFaultsResponse: ResponseMessage {
         isTaken = reader.bool()
         isCompacting = reader.bool()
         readers = reader.structs(true, version)
+        nowMs = reader.int64()
         reader.skipTags(true)
     }
 
@@ -51,6 +54,7 @@ package struct ControlFaultsResponse: ResponseMessage {
         writer.bool(isTaken)
         writer.bool(isCompacting)
         writer.structs(readers, true, version)
+        writer.int64(nowMs)
         writer.noTags(true)
     }
 
@@ -112,19 +116,25 @@ package struct ControlFaultsResponse: ResponseMessage {
         package var clientId: String = ""
         package var topic: String = ""
         package var partition: Int32 = 0
+        package var beganMs: Int64 = 0
+        package var readMs: Int64 = 0
 
         package init() {}
 
-        package init(clientId: String = "", topic: String = "", partition: Int32 = 0) {
+        package init(clientId: String = "", topic: String = "", partition: Int32 = 0, beganMs: Int64 = 0, readMs: Int64 = 0) {
             self.clientId = clientId
             self.topic = topic
             self.partition = partition
+            self.beganMs = beganMs
+            self.readMs = readMs
         }
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             clientId = reader.string(true)
             topic = reader.string(true)
             partition = reader.int32()
+            beganMs = reader.int64()
+            readMs = reader.int64()
             reader.skipTags(true)
         }
 
@@ -132,6 +142,8 @@ package struct ControlFaultsResponse: ResponseMessage {
             writer.string(clientId, true)
             writer.string(topic, true)
             writer.int32(partition)
+            writer.int64(beganMs)
+            writer.int64(readMs)
             writer.noTags(true)
         }
     }
