@@ -235,6 +235,7 @@ extension Draft {
             changes, to: present,
             reach: resource == .allBrokers ? .allBrokers : .thisBroker,
             given: configuration.layers.given)
+        try TopicPolicy.checkPattern(in: changes)
         try checkModes(values, of: resource)
         try checkBalancing(values, of: resource)
         try checkMemory(

@@ -59,6 +59,7 @@ extension Draft {
         }
         _ = try addedPartitions(growth, to: topic)
         try rules.checkGrowth(of: topic, isEmpty: growth.isEmpty)
+        try rules.policy.checkGrowth(of: topic.name, to: Int(growth.count))
         let replicas: [[Int32]] = try replicas(for: growth, of: topic)
         addPartitions(on: replicas, areChosen: growth.assignments != nil, to: topic.id)
     }

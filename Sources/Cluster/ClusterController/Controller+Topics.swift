@@ -62,11 +62,12 @@ extension Controller {
                 return mentions.map { topic, _ in (topic.name, .failure(.tooManyPartitions)) }
             }
             var trial = draft
+            let policy: TopicPolicy = draft.rules.policy
             var results: [(name: String, result: Result<CreatedTopic, ClusterError>)] = []
             for (topic, isRepeated) in mentions {
                 do throws(ClusterError) {
                     guard !isRepeated else { throw .invalidRequest("Duplicate topic name.") }
-                    results.append((topic.name, .success(try trial.create(topic))))
+                    results.append((topic.name, .success(try trial.create(topic, under: policy))))
                     trial.noteExpiry(of: .topic(topic.name), now: now)
                 } catch {
                     results.append((topic.name, .failure(error)))
@@ -111,7 +112,9 @@ extension Controller {
 // MARK: - Creating
 
 extension Draft {
-    fileprivate mutating func create(_ topic: NewTopic) throws(ClusterError) -> CreatedTopic {
+    fileprivate mutating func create(_ topic: NewTopic, under policy: TopicPolicy)
+        throws(ClusterError) -> CreatedTopic
+    {
         try checkName(topic.name)
         let overrides = try rules.overrides(ofNew: topic.name, topic.configs)
         let definition: TopicDefinition = TopicDefinition(ImpliedValues.applied(to: overrides))
@@ -120,6 +123,13 @@ extension Draft {
         let partitions: NewPartitions =
             topic.assignments.isEmpty
             ? try spread(topic, with: backing) : .assigned(try assigned(topic))
+        // A replacement ends by creating its table again, so it must fail now if that would.
+        let isStage: Bool = overrides[TopicSettings.replacementName] != nil
+        let table: Substring? =
+            isStage ? topic.name.split(separator: TopicSettings.replacementInfix).first : nil
+        try policy.check(
+            new: table.map(String.init) ?? topic.name, partitions: partitions.count,
+            replicas: definition.isDiskless ? nil : partitions.factor, rules.resolve(overrides))
         let isMerged: Bool = definition.isMerged
         let input: String = topic.name + MergeInput.suffix
         if isMerged { try checkName(ofInput: input) }
@@ -246,6 +256,14 @@ enum NewPartitions {
         switch self {
         case .assigned(let replicas): replicas.count
         case .spread(let count, _, _): count
+        }
+    }
+
+    /// The number of replicas of each.
+    var factor: Int {
+        switch self {
+        case .assigned(let replicas): replicas.first?.count ?? 0
+        case .spread(_, let factor, _): factor
         }
     }
 }

@@ -121,7 +121,7 @@ extension BrokerSettings {
         ),
         Setting(
             "create.topic.policy.class.name", .class, nil,
-            "Not supported. Java class that checks new topics. The broker does not start if it is set."
+            "Not supported. Java class that checks new topics. The broker does not start if it is set. Use strom.topic.name.pattern and the bounds beside it instead."
         ),
         Setting(
             "alter.config.policy.class.name", .class, nil,

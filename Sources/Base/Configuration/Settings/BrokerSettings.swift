@@ -16,6 +16,7 @@ package enum BrokerSettings {
         ("Listeners and sockets", sockets),
         ("Server", server),
         ("Logs", logs),
+        ("Rules for new topics", topicPolicy),
         ("Replication", replication),
         ("Balancing", balance),
         ("Groups and offsets", groups + assignmentIntervals),

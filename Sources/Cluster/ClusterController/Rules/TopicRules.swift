@@ -5,7 +5,7 @@ import Configuration
 ///
 /// This file has an entry for each of these. The rules for combining settings are in `TopicRules+Settings.swift`, those
 /// for lake tables and diskless topics in `TopicRules+Lake.swift` and `TopicRules+Diskless.swift`, and the feature levels
-/// that settings need in `TopicRules+Levels.swift`.
+/// that settings need in `TopicRules+Levels.swift`. The operator's own rules are in ``TopicPolicy``.
 /// docs/reference/topic-features.md shows the answers for each pair of features.
 ///
 /// The controller does not see records. So during a topic's first rescaling, the leaders check that no row is in another
@@ -33,6 +33,8 @@ struct TopicRules {
     private static let maxParents: Int = 1500
 
     var image: MetadataImage { draft.image }
+
+    var policy: TopicPolicy { TopicPolicy(draft.brokerLayers) }
 
     /// Returns the overrides of a new topic, as they are stored.
     func overrides(ofNew topic: String, _ configs: [(name: String, value: String?)])
@@ -77,6 +79,9 @@ struct TopicRules {
         let present: [String: String] = image.overrides(of: .topic(topic))
         let change: Proposal = proposal(overrides, for: topic, replacing: present)
         do throws(SettingError) { try check(change) } catch { throw .invalidConfig(error.message) }
+        if change.new.definition.mergeInput == nil {
+            try policy.checkRetention(of: topic, change.new, replacing: change.old)
+        }
         // A move goes on while the cluster is closed.
         if Set(present.keys).union(change.overrides.keys).contains(where: {
             change.changes($0) && !ThrottledReplicas.settingNames.contains($0)
@@ -153,6 +158,7 @@ struct TopicRules {
                 nil
             }
         if let obstacle { throw .policyViolation(obstacle) }
+        try policy.checkGrowth(of: topic.name, to: count)
     }
 
     private func checkNeitherMergedNorInput(_ topic: TopicImage) throws(ClusterError) {

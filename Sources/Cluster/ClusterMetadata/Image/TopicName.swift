@@ -13,6 +13,11 @@ package enum TopicName {
         name == consumerOffsets || name == transactionState || name == shareGroupState
     }
 
+    /// Whether brokers keep their own state in a topic; Kafka's protocol lists that of the registry as an ordinary one.
+    package static func isOfBrokers(_ name: String) -> Bool {
+        isInternal(name) || name == SchemasTopic.name
+    }
+
     /// The maximum length of a name; it leaves room for the partition's suffix in a directory name of 255 bytes.
     package static let maximumLength = 249
 

@@ -1,0 +1,31 @@
+"""The rules for new topics hold for every client, and spare the brokers' own topics."""
+
+import pytest
+from confluent_kafka import KafkaError, KafkaException, Producer
+from confluent_kafka.admin import AdminClient, NewTopic
+from lib.commands import said, strom
+
+RULES = [r"strom.topic.name.pattern=[a-z]+\.[a-z]+", "strom.topic.max.partitions=4", "strom.topic.max.retention.ms=30d"]
+
+
+def test_clients_get_policy_violation_and_the_brokers_make_their_own_topics(api):
+    broker = api.broker
+    strom(broker, "config", "set", "--broker", "all", *RULES)
+    admin = AdminClient({"bootstrap.servers": broker.bootstrap})
+    for topic in NewTopic("Orders", 1), NewTopic("shop.wide", 5), NewTopic("shop.kept", 1, config={"retention.ms": "-1"}):
+        with pytest.raises(KafkaException) as refusal:
+            admin.create_topics([topic])[topic.topic].result(60)
+        assert refusal.value.args[0].code() == KafkaError.POLICY_VIOLATION
+    assert Producer({"bootstrap.servers": broker.bootstrap}).list_topics("typo", 60).topics["typo"].error
+    assert "must match" in strom(broker, "produce", "typo", text="tea\n", code=1)
+    strom(broker, "table", "load", "shop.orders", "-", "--registry", api.url, "-c", "retention.ms=86400000", text="id\n1\n")
+    strom(broker, "group", "reset", "billing", "--create", "--topic", "shop.orders", "--to-earliest", "--execute")
+    assert {"__consumer_offsets", "_schemas", "shop.orders"} <= set(strom(broker, "topic", "list", "--internal").split())
+
+
+def test_a_table_that_is_older_than_a_rule_keeps_its_rows_when_its_replacement_is_refused(api):
+    load = (api.broker, "table", "load", "orders", "-", "--registry", api.url)
+    strom(*load, text="id\n1\n")
+    strom(api.broker, "config", "set", "--broker", "all", RULES[0])
+    assert "must match" in said(*load, "--replace", text="id\n2\n", succeeds=False)
+    assert strom(api.broker, "table", "read", "orders", "--csv", "--registry", api.url) == "id\n1\n"
