@@ -85,6 +85,15 @@ def test_records_that_cannot_be_written_return_to_the_queue(broker):
     assert deliveries(broker, "q-closed") == [(0, 3), (1, 3)]
 
 
+def test_a_reader_that_ends_early_leaves_the_other_records_in_the_queue(broker):
+    fill(broker, "q-head", range(100))
+    with reading(broker, "q-head") as reader:
+        assert os.read(reader.stdout.fileno(), 65536) == b"0\n"
+        reader.stdout.close()
+        assert reader.wait(60) == 0
+    assert take(broker, "q-head") == [str(n) for n in range(1, 100)]
+
+
 def test_a_registry_that_is_down_uses_up_no_attempts(broker):
     fill(broker, "q-decode", ["\0\0\0\0\1a"])
     with socket.socket() as closed:

@@ -16,6 +16,8 @@ final class QueueRun {
     private let printer: RecordPrinter
     private let decoder: RecordDecoder?
     private let signals: Signals
+    /// An ordinary pipe would take hundreds of records that its reader, such as `head`, never sees.
+    private let pipe: NarrowPipe? = NarrowPipe()
     private var signal: Int32?
     private var sessions: [QueueSession] = []
     /// How many records may still be printed.
@@ -163,15 +165,25 @@ final class QueueRun {
         decoder?.beginFetch()
         while shouldContinue(), var record = session.next {
             guard try decoder?.decode(&record) ?? true else { return left = 0 }
-            let isWritten = try ByteOutput.write(printer.bytes(of: record)) { isBlocked in
-                try session.keepLocks()
-                // A failure must not cut the record short; a later round meets it again.
-                try? member.keepAlive()
-                return !isBlocked || shouldContinue()
-            }
-            guard isWritten else { return left = 0 }
+            guard try deliver(printer.bytes(of: record), session) else { return left = 0 }
             session.advance()
             left -= 1
+        }
+    }
+
+    /// Writes bytes, and waits until the reader of a pipe has taken them; false if they have not arrived.
+    private func deliver(_ bytes: [UInt8], _ session: QueueSession) throws -> Bool {
+        func goesOn(isBlocked: Bool) throws -> Bool {
+            try session.keepLocks()
+            // A failure must not cut the record short; a later round meets it again.
+            try? member.keepAlive()
+            return !isBlocked || shouldContinue()
+        }
+        guard try ByteOutput.write(bytes, shouldContinue: goesOn) else { return false }
+        while true {
+            let state: NarrowPipe.State = pipe?.state(withinMs: 200) ?? .read
+            // After a signal, a reader that is still there gets the rest.
+            guard state == .unread, try goesOn(isBlocked: true) else { return state != .abandoned }
         }
     }
 
