@@ -113,16 +113,22 @@ extension KafkaClient {
     }
 
     /// Commits offsets for a group, with the texts that consumers store beside them.
+    ///
+    /// With `retentionMs` they expire after that time, and not after the brokers' `offsets.retention.minutes`.
     package func commit(
-        _ offsets: [CommittedOffset], for group: String, as member: GroupMembership? = nil
+        _ offsets: [CommittedOffset], for group: String, as member: GroupMembership? = nil,
+        retentionMs: Int64? = nil
     ) throws(ClientError) {
         var request: OffsetCommitRequest = Self.request(committing: offsets, for: group)
+        request.retentionTimeMs = retentionMs ?? -1
+        // Later versions have no retention (KIP-211).
+        let version: Int16 = retentionMs == nil ? Self.newestByName : 4
         if let member {
             request.memberId = member.id
             request.generationIdOrMemberEpoch = member.generation
         }
         try withCoordinator(of: group) { broker throws(ClientError) in
-            let response = try ask(request, of: .broker(broker), atMost: Self.newestByName)
+            let response = try ask(request, of: .broker(broker), atMost: version)
             for topic in response.topics {
                 for partition in topic.partitions {
                     let index = partition.partitionIndex

@@ -21,6 +21,9 @@ struct SentLetters {
     /// The default of `offset.metadata.max.bytes`.
     private static let maxBytes: Int = 4096
 
+    /// A hundred years: the commits must outlast the letters, and are deleted with their topic.
+    private static let retentionMs: Int64 = 100 * 365 * 86_400_000
+
     private var group: String { "strom.redrive.\(topic)" }
 
     init(of leaders: TopicLeaders) throws {
@@ -32,7 +35,7 @@ struct SentLetters {
             where stored.topic == topic {
                 ranges[stored.partition] = ranges(in: stored.metadata)
             }
-            // Each commit puts off the expiry of its partition.
+            // The commits of 0.6.0 expire, so all are made again.
             changed = Set(ranges.keys)
         } catch {
             guard case .refused(.groupAuthorizationFailed, _, _) = error else { throw error }
@@ -76,7 +79,8 @@ struct SentLetters {
                     metadata: metadata))
         }
         do {
-            if !offsets.isEmpty { try client.commit(offsets, for: group) }
+            guard !offsets.isEmpty else { return }
+            try client.commit(offsets, for: group, retentionMs: Self.retentionMs)
         } catch {
             warning =
                 warning

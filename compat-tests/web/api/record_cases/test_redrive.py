@@ -3,6 +3,7 @@
 import json
 import subprocess
 
+import pytest
 from confluent_kafka import AcknowledgeType, ShareConsumer
 from lib.api import SERVED, Api
 from lib.cluster import until
@@ -82,6 +83,18 @@ def test_a_condition_chooses_no_letter_that_it_cannot_read(api: Api) -> None:
     write(api, "dlq.framed", [{"value": b"\0\0\0\0\1\x08mail", "headers": origin("framed")}])
     assert "needs --decode" in strom("topic", "redrive", "dlq.framed", "--where", "kind != 'mail'", "-b", api.broker.bootstrap, code=1)
     assert stored(api, "framed") == []
+
+
+@pytest.mark.release
+def test_what_was_sent_outlasts_the_offsets_of_other_groups(broker_with) -> None:
+    api = Api(broker_with([*SERVED, "offsets.retention.minutes=1", "offsets.retention.check.interval.ms=200"]))
+    for topic in "dlq.late", "late":
+        create(api, topic)
+    write(api, "dlq.late", [{"value": "tea", "headers": origin("late")}])
+    strom(api.broker, "topic", "redrive", "dlq.late")
+    strom(api.broker, "group", "reset", "witness", "--create", "--topic", "late", "--to-earliest", "--execute")
+    until(lambda: "witness" not in strom(api.broker, "group", "list"), "a later commit expires", 180, 1)
+    assert api.post("/topics/dlq.late/redrive")["sentBefore"] == 1
 
 
 def test_scattered_letters_are_sent_once_and_a_dry_run_names_its_doubts(api: Api) -> None:
