@@ -31,12 +31,7 @@ package struct BrowserRules: Sendable {
     {
         let host = request.header("host")?.lowercased()
         let origin = request.header("origin")
-        if !requiresAuthentication, let host, !isOwn(host) {
-            return .refused(
-                status: 403,
-                reason: "the broker does not know the name in the header Host; "
-                    + "add it to strom.admin.hosts")
-        }
+        if !requiresAuthentication, let refusal = refusal(ofHostIn: request) { return refusal }
         // A proxy may have terminated TLS, so either scheme is accepted.
         if let origin = origin?.lowercased(),
             !["http", "https"].contains(where: { origin == "\($0)://\(host ?? "")" })
@@ -60,6 +55,15 @@ package struct BrowserRules: Sendable {
             return .refused(status: 415, reason: "the Content-Type must be application/json")
         }
         return nil
+    }
+
+    /// Refuses a request whose `Host` is a name that another site may have bound to this address.
+    package func refusal(ofHostIn request: RouteRequest) -> Admission? {
+        guard let host = request.header("host")?.lowercased(), !isOwn(host) else { return nil }
+        return .refused(
+            status: 403,
+            reason: "the broker does not know the name in the header Host; "
+                + "add it to strom.admin.hosts")
     }
 
     /// Refuses even the console's new schemas under `strom.api.read.only`; serializers send no `Origin`, and go on.

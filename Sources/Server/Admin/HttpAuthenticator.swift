@@ -66,7 +66,11 @@ final class HttpAuthenticator: Sendable {
         -> Admission
     {
         let isMetrics: Bool = route.service == .metrics
-        if isMetrics, !rules.isRequired { return .granted(.anonymous, .all) }
+        if isMetrics, !rules.isRequired {
+            // Scrapers call a broker by any name, but only a browser on this machine needs one for loopback.
+            return (address.isLoopback ? browsers.refusal(ofHostIn: request) : nil)
+                ?? .granted(.anonymous, .all)
+        }
         // Until the broker serves, its metadata may lack users, ACLs and settings.
         guard broker.isServing else {
             return .refused(status: 503, reason: "the broker is joining or leaving its cluster")

@@ -91,7 +91,7 @@ def test_a_listener_has_only_the_services_that_are_named():
 def test_web_pages_are_kept_away_from_services_but_not_from_probes(enter):
     broker = enter(WithFlag(["strom.admin.hosts=Schemas.Example"]))
     for host, status in [("localhost:1", 200), ("strom", 200), ("[::1]:1", 200), ("schemas.example:1", 200), ("other.example", 403)]:
-        assert ask(broker, headers={"Host": host})[0] == status, host
+        assert ask(broker, headers={"Host": host})[0] == ask(broker, "/metrics", {"Host": host})[0] == status, host
     assert ask(broker, "/readyz", {"Host": "other.example", "Origin": "null"})[0] == 200
     for headers, status in [
         (JSON, 200), ({}, 200), ({"Content-Type": "application/vnd.schemaregistry.v1+json; charset=utf-8"}, 200),
