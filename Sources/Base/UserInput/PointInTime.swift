@@ -20,6 +20,10 @@ package struct PointInTime: Equatable, Sendable {
         } else if text.utf8.count == 8, let date = Self.compactDate(text), date > 0 {
             // 20261201 is a date, not a morning in 1970.
             milliseconds = date
+        } else if Self.resemblesDate(text) {
+            throw text.utf8.count == 8
+                ? .noSuchTime
+                : InputError("write a date such as 2026-12-01T10:00, or @ before a number")
         } else if let number = Self.sinceEpoch(text.hasPrefix("@") ? text.dropFirst() : text[...]) {
             milliseconds = number
         } else {
@@ -31,6 +35,14 @@ package struct PointInTime: Equatable, Sendable {
         var rest: Substring = text[...]
         let date: Timestamp? = Timestamp.take("%Y%m%d", from: &rest)
         return rest.isEmpty ? date?.rawValue : nil
+    }
+
+    /// Whether digits begin with a year of our time, and end where a month, a day, a minute or a second would.
+    ///
+    /// As milliseconds they would lie decades from now. Ten digits are left out, because they are seconds.
+    private static func resemblesDate(_ text: String) -> Bool {
+        [6, 8, 12, 14].contains(text.utf8.count) && UInt64(text) != nil
+            && 2010...2099 ~= Int(text.prefix(4)) ?? 0
     }
 
     /// The forms of ISO 8601, each before those that it begins with.

@@ -61,6 +61,12 @@ struct PointInTimeTests {
         #expect(try read("1796119200.25") == 1_796_119_200_250)
     }
 
+    @Test(arguments: ["202612", "202612011000", "20261201100000"])
+    func `digits that look like a date are no number`(text: String) throws {
+        #expect(throws: InputError.self) { try read(text) }
+        #expect(try read("@\(text)") == Int64(text))
+    }
+
     @Test func `small numbers are the milliseconds that tests stamp records with`() throws {
         #expect(try read("17") == 17)
         #expect(try read("@0") == 0)
@@ -68,6 +74,7 @@ struct PointInTimeTests {
 
     @Test(arguments: [
         "2026-02-30", "2026-04-31T00:00:00Z", "2027-02-29", "2026-13-01", "2026-00-10",
+        "20260230", "20261301",
     ])
     func `a date that does not exist is an error`(text: String) {
         #expect(throws: InputError.noSuchTime) { try read(text) }

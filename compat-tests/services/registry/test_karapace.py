@@ -90,8 +90,9 @@ def test_unchanged_producers_find_their_schemas():
               for number, (subject, (kind, served, _)) in enumerate(cases.items(), 1)]
     export.append({"subject": "old", "version": 1, "id": 9, "schemaType": "PROTOBUF", "schema": "message Old {\n  string a = 1;\n}\n"})
     with Broker(SERVED) as broker:
-        imported = commands.run("schema", "import", "-", "--registry", f"http://{address(broker)}", text=json.dumps(export), code=0)
-        (notice,) = imported.stderr.splitlines()
+        imported = commands.run("schema", "import", "-", "--registry", f"http://{address(broker)}", text=json.dumps(export), code=1)
+        notice, failure, *_ = imported.stderr.splitlines()
+        assert "all is imported, but the registry cannot parse 1 version" in failure
         assert "version 1 of old" in notice and "use.schema.id=9" in notice and "must be optional" in notice
         for number, (subject, (kind, _, sent)) in enumerate(cases.items(), 1):
             for path in f"/subjects/{subject}", f"/subjects/{subject}/versions", f"/subjects/{subject}?normalize=true":

@@ -48,7 +48,12 @@ extension TopicSettings {
     /// - Throws: ``SettingError/unknown(_:suggestion:)`` with the name that was perhaps meant.
     package static func known(_ name: String) throws(SettingError) -> Setting {
         guard let setting = row(name) else {
-            throw .unknown(name, suggestion: nearest(to: name, among: all.map(\.name)))
+            // The brokers' name of a setting can be closer to another one, as log.retention.ms is to local.retention.ms.
+            let ofBrokers: Setting? = all.first {
+                $0.synonyms.contains { $0.name == name && $0.factor == 1 }
+            }
+            throw .unknown(
+                name, suggestion: ofBrokers?.name ?? nearest(to: name, among: all.map(\.name)))
         }
         return setting
     }

@@ -15,7 +15,8 @@ struct SchemaImport: ParsableCommand {
             already, so run it again after an interruption, or with a later export.
 
             Meanwhile the registry has the mode IMPORT, and takes no other new schemas.
-            Afterwards it has the settings and modes of the export.
+            Afterwards it has the settings and modes of the export. The exit code is 1 if
+            the registry cannot parse a version, although that is imported too.
 
             EXAMPLES
               strom schema import schemas.json --dry-run
@@ -60,8 +61,16 @@ struct SchemaImport: ParsableCommand {
             Notice.print(
                 "the export has a read-only mode; `strom schema config --mode readwrite` ends it")
         }
-        if !dryRun.isOn { try reportUnparsed(of: source, copier) }
+        let unparsedCount: Int = try dryRun.isOn ? 0 : reportUnparsed(of: source, copier)
         try requireSameGUIDs(of: source, guids)
+        try report(plan, of: source)
+        guard unparsedCount > 0 else { return }
+        throw Failure(
+            "all is imported, but the registry cannot parse \(Count.of(unparsedCount, "version"))",
+            advice: "Correct each in a new version, and delete the old one.")
+    }
+
+    private func report(_ plan: ImportPlan, of source: RegistryContents) throws {
         let steps = plan.steps.map(\.description)
         let presentCount = source.versions.count - plan.newCount
         guard options.json else {
@@ -77,14 +86,20 @@ struct SchemaImport: ParsableCommand {
     }
 
     /// Names each live version that a producer finds only by sending the stored text, which need not be its own.
-    private func reportUnparsed(of source: RegistryContents, _ copier: RegistryCopier) throws {
+    ///
+    /// - Returns: their number.
+    private func reportUnparsed(of source: RegistryContents, _ copier: RegistryCopier) throws -> Int
+    {
+        var count: Int = 0
         for version in source.versions where !version.isDeleted {
             guard let problem = try copier.problem(with: version) else { continue }
             Notice.print(
                 "producers find \(version.key) only by its exact text; give the others "
                     + "use.schema.id=\(version.id.number) and auto.register.schemas=false. \(problem)"
             )
+            count += 1
         }
+        return count
     }
 
     /// A GUID is the hash of a schema's text, so it differs if the registry has the schema in another spelling.
