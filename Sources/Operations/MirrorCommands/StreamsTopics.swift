@@ -1,3 +1,4 @@
+import Administration
 import KafkaClient
 import KafkaMessages
 
@@ -6,10 +7,7 @@ import KafkaMessages
 /// They hold only what the application derives from its input. Their old copies would give it a state that does not
 /// fit its offsets, so they are the only topics that the mirror deletes.
 enum StreamsTopics {
-    private static let suffixes: [String] = [
-        "-changelog", "-repartition", "-subscription-registration-topic",
-        "-subscription-response-topic",
-    ]
+    private static let suffixes: [String] = ApplicationTopics.streamsSuffixes
 
     /// Whether a topic that was created again is one of them, and its application was reset.
     ///
@@ -35,11 +33,11 @@ enum StreamsTopics {
     private static func applications(of topic: String, in cluster: KafkaClient) throws(ClientError)
         -> [String]
     {
-        guard let suffix = suffixes.first(where: topic.hasSuffix),
+        guard suffixes.contains(where: topic.hasSuffix),
             try cluster.configs(of: .topic(topic), keys: ["message.timestamp.type"])
                 .contains(where: { $0.isOwn && $0.value == "CreateTime" })
         else { return [] }
-        let stem: String = String(topic.dropLast(suffix.count))
-        return try cluster.groups().map(\.id).filter { stem.hasPrefix("\($0)-") }
+        return try cluster.groups().map(\.id).filter(
+            ApplicationTopics.possibleGroups(of: topic).contains)
     }
 }

@@ -2,6 +2,10 @@ extension BrokerSettings {
     /// Strom's own settings, and the throttles that are dynamic-only in Kafka.
     static let own: [Setting] = [
         Setting(
+            "strom.cluster.name", .string, "", update: .clusterWide,
+            "Name of the cluster, such as production. The console shows it on every page, and in every dialog."
+        ),
+        Setting(
             "strom.loops", .int, "0", in: .between(0, 1024),
             "Number of event loops. Each loop has one thread. 0 means one loop for each processor."),
         Setting(

@@ -16,6 +16,11 @@ enum AclCalls {
             Endpoint("GET", "/acls/rights", query: ["principal"]) { .json(try permissions($0)) },
             Endpoint("POST", "/acls") { .json(try add($0), status: 201) },
             Endpoint("POST", "/acls/delete") { .json(try delete($0)) },
+            Endpoint("POST", "/acls/delete/preview", changes: false) { call in
+                .json(
+                    try call.preview(
+                        call.object("acls")["acls"].items().map { .removeAcl(try acl($0)) }))
+            },
         ]
     }
 

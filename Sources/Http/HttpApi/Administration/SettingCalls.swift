@@ -45,11 +45,9 @@ enum SettingCalls {
     }
 
     private static func preview(_ resource: ConfigResource, _ call: ApiCall) throws -> HttpAnswer {
-        var preview = SettingPreview(
-            call: call, changes: try apply(to: resource, call, onlyValidating: true))
-        if case .topic(let name) = resource { preview.topic = name }
-        if case .broker(let id) = resource { preview.broker = id }
-        return .json(.array(try preview.rows()))
+        .json(
+            try call.preview([.configure(resource, apply(to: resource, call, onlyValidating: true))]
+            ))
     }
 
     private static func apply(to resource: ConfigResource, _ call: ApiCall, onlyValidating: Bool)
@@ -69,8 +67,9 @@ enum SettingCalls {
                 advice: "Use strom config set --group.")
         }
         try ApiError.failing(with: 400) {
-            try SettingChanges(changes, of: resource, checkedBy: call.client).apply(
-                onlyValidating: onlyValidating)
+            let checked = try SettingChanges(changes, of: resource, checkedBy: call.client)
+            try checked.requireEffect()
+            try checked.apply(onlyValidating: onlyValidating)
         }
         return changes
     }

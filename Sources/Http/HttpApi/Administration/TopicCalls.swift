@@ -19,6 +19,9 @@ enum TopicCalls {
             Endpoint("GET", "/topics/{topic}") { .json(try describe($0)) },
             Endpoint("DELETE", "/topics/{topic}") { .json(try delete($0)) },
             Endpoint("POST", "/topics/{topic}/partitions") { .json(try addPartitions($0)) },
+            Endpoint("POST", "/topics/{topic}/partitions/preview", changes: false) {
+                .json(try previewGrowth($0))
+            },
             Endpoint("POST", "/topics/{topic}/delete-records") { .json(try deleteRecords($0)) },
             Endpoint("POST", "/topics/{topic}/delete-records/preview", changes: false) {
                 .json(try previewDeletion($0))
@@ -100,6 +103,12 @@ enum TopicCalls {
         try call.client.addPartitions(to: name, count: Int32(count))
         let warning = try StorageCalls.withLake(call) { $0.splitWarning(for: name) }
         return .object([("topic", .string(name)), ("warning", JSON(warning))])
+    }
+
+    private static func previewGrowth(_ call: ApiCall) throws -> JSON {
+        let name: String = try call.subject()
+        try call.client.require(.alter, onTopics: [name])
+        return try call.preview([.addPartitions(topic: name)])
     }
 
     /// The offset before which each partition's records are to be deleted.

@@ -19,10 +19,14 @@ enum SessionCalls {
     private static func session(_ call: ApiCall, _ version: String) -> JSON {
         let principal = call.request.principal
         let cluster = call.broker.image.clusterID
+        let layers: BrokerLayers = call.broker.image.layers(
+            ofBroker: call.broker.nodeID, given: call.broker.configuration.layers.given)
+        let name: String = SettingValues(layers).text("strom.cluster.name") ?? ""
         return .object([
             ("user", principal == .anonymous ? .null : .string("\(principal)")),
             ("groups", JSON(names: principal.groups.names.map(\.wrappedValue))),
-            ("cluster", .string(cluster)), ("node", JSON(call.broker.nodeID)),
+            ("name", name.isEmpty ? .null : .string(name)), ("cluster", .string(cluster)),
+            ("node", JSON(call.broker.nodeID)),
             ("version", .string(version)), ("readOnly", .bool(call.settings.isReadOnly)),
             ("canLogOut", .bool(cookie(of: call).token != nil)),
             ("services", JSON(names: call.settings.services.map(\.rawValue))),

@@ -13,6 +13,9 @@ struct AclDelete: ParsableCommand {
             With --allow or --deny the command deletes the ACLs that `strom acl add` creates
             from the same options. Otherwise it deletes all ACLs of the resources or users.
 
+            A script needs --yes to delete a DENY that --deny does not name, to open a
+            resource to everybody, and to delete its own user's ALTER on the cluster.
+
             EXAMPLES
               strom acl delete --allow alice --producer --topic orders
               strom acl delete --topic orders
@@ -26,6 +29,8 @@ struct AclDelete: ParsableCommand {
     @Option(
         help: ArgumentHelp("All ACLs of this user; can be repeated.", valueName: "principal"))
     var principal: [AclPrincipal] = []
+
+    @OptionGroup var consent: LossConsent
 
     @OptionGroup var dryRun: DryRun
 
@@ -44,20 +49,18 @@ struct AclDelete: ParsableCommand {
     func run() throws {
         try options.announceCluster()
         let client: KafkaClient = try options.client()
-        let deleted: [Acl] =
-            try dryRun.isOn ? preview(by: client) : client.deleteAcls(matching: filters())
+        try client.require(onCluster: .alter)
+        let found: [Acl] = Set(try filters().flatMap(client.acls)).inOrder
+        try consent.obtain(for: found.map { .removeAcl($0) }, by: client, dryRun) { loss in
+            if case .denial = loss.cause { entries.areAny } else { false }
+        }
+        if dryRun.isOn, !found.isEmpty { Notice.print("these ACLs would be deleted") }
+        let deleted: [Acl] = try dryRun.isOn ? found : client.deleteAcls(matching: filters())
         if !dryRun.isOn { TestingBrokers.awaitMetadata(client) }
         guard !deleted.isEmpty || options.json else {
             return try Output.print(["nothing to do: no ACL matches"])
         }
         try AclList.print(deleted, asJSON: options.json)
-    }
-
-    private func preview(by client: KafkaClient) throws -> [Acl] {
-        try client.require(onCluster: .alter)
-        let found: [Acl] = Set(try filters().flatMap(client.acls)).inOrder
-        if !found.isEmpty { Notice.print("these ACLs would be deleted") }
-        return found
     }
 
     /// What is deleted.

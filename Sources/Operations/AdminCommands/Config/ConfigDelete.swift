@@ -1,6 +1,7 @@
 import Administration
 internal import ArgumentParser
 import Commands
+import KafkaClient
 
 /// `strom config delete`.
 struct ConfigDelete: ParsableCommand {
@@ -17,15 +18,20 @@ struct ConfigDelete: ParsableCommand {
     @Argument(help: "The settings.")
     var keys: [String]
 
+    @OptionGroup var consent: LossConsent
+
     @OptionGroup var dryRun: DryRun
 
     @OptionGroup var options: ClientOptions
 
     func run() throws {
         try options.announceCluster(ifChanging: keys)
-        try SettingChanges(
-            set: [], reset: keys, of: target.resource, checkedBy: try options.client()
-        ).apply(onlyValidating: dryRun.isOn)
+        let client: KafkaClient = try options.client()
+        let changes: SettingChanges = try SettingChanges(
+            set: [], reset: keys, of: target.resource, checkedBy: client)
+        try changes.apply(onlyValidating: true)
+        try consent.obtain(for: [.configure(target.resource, changes.changes)], by: client, dryRun)
+        try dryRun.perform { try changes.apply() }
         try ConfigSet.report(keys, of: target.resource, dryRun.words("reset"), asJSON: options.json)
     }
 }

@@ -12,6 +12,9 @@ struct ConfigSet: ParsableCommand {
         commandName: "set",
         abstract: "Set settings.",
         discussion: """
+            At a terminal, it asks before a new value deletes records. A script needs
+            --yes if that can be more than half of a topic.
+
             EXAMPLES
               strom config set --topic orders retention.ms=3600000
               strom config set --topic orders retention.ms=7d
@@ -36,6 +39,8 @@ struct ConfigSet: ParsableCommand {
             "Set the settings in this properties file.", valueName: "file", visibility: .hidden))
     var addConfigFile: FilePath?
 
+    @OptionGroup var consent: LossConsent
+
     @OptionGroup var dryRun: DryRun
 
     @OptionGroup var options: ClientOptions
@@ -54,11 +59,15 @@ struct ConfigSet: ParsableCommand {
         let changes = try SettingChanges(
             set: set, reset: unset, of: target.resource, checkedBy: client)
         do {
-            try changes.apply(onlyValidating: dryRun.isOn)
+            try changes.apply(onlyValidating: true)
         } catch {
             throw file?.locate(Failure(error)) ?? Failure(error)
         }
-        dryRun.perform { client.warnOfTable(of: target.resource, after: set) }
+        try consent.obtain(for: [.configure(target.resource, changes.changes)], by: client, dryRun)
+        try dryRun.perform {
+            try changes.apply()
+            client.warnOfTable(of: target.resource, after: set)
+        }
         try ConfigSet.report(
             set.map(\.key) + unset, of: target.resource, dryRun.words("changed"),
             asJSON: options.json)

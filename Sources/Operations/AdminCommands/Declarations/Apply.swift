@@ -12,26 +12,28 @@ struct Apply: ParsableCommand {
         abstract: "Make a cluster as a file says.",
         discussion: """
             It prints its plan, and has the brokers check all of it before it changes
-            anything. After an interruption, run it again. It asks before it deletes
-            records or a user, and before it shortens a retention.
+            anything. After an interruption, run it again. It asks before each loss that the
+            plan names, such as a shorter retention or a lifted DENY; a script needs --yes.
+
+            Inside the scope of a file, it also revokes permissions and resets settings.
+            Only --prune deletes topics and users. It never takes your own access, the
+            topics that a file excludes, or those of a stream application whose group exists.
 
             The exit code is 2 if something is left that only another command can do, such
             as adding a user with a password.
 
             EXAMPLES
               strom apply cluster.yaml --dry-run
-              strom apply cluster.yaml
+              strom apply teams/
               strom apply cluster.yaml --prune --yes
             """)
 
-    @Argument(help: "The file, in YAML or JSON; - is standard input.")
-    var file: FilePath
+    @OptionGroup var files: DeclarationFiles
 
-    @Flag(help: "Remove what only the cluster has, in the sections that the file has.")
+    @Flag(help: "Remove what only the cluster has, in the scope and the sections of the file.")
     var prune: Bool = false
 
-    @Flag(help: "Do not ask.")
-    var yes: Bool = false
+    @OptionGroup var consent: LossConsent
 
     @OptionGroup var dryRun: DryRun
 
@@ -41,13 +43,16 @@ struct Apply: ParsableCommand {
     private static let maxRefusals: Int = 20
 
     func run() throws {
-        let declaration: Declaration = try Declaration(DocumentValue.read(file))
+        let declarations: [Declaration] = try files.read()
         let client: KafkaClient = try options.client()
-        let plan: [Difference] = try Comparison(client: client, findsExtras: prune).differences(
-            from: declaration)
+        let plan: [Difference] = try declarations.flatMap {
+            try Comparison(
+                client: client, file: $0, findsExtras: prune || $0.scope != nil, deletes: prune
+            ).differences()
+        }
         let steps: [Step] = plan.flatMap(\.steps)
         if !options.json { try Diff.print(plan) }
-        try check(steps, by: client)
+        try check(plan, by: client)
         let applies: Bool = !steps.isEmpty && !dryRun.isOn
         do {
             if applies {
@@ -75,8 +80,13 @@ struct Apply: ParsableCommand {
     }
 
     /// Reports all that would be refused, with its line.
-    private func check(_ steps: [Step], by client: KafkaClient) throws {
-        var refusals: [Failure] = []
+    private func check(_ plan: [Difference], by client: KafkaClient) throws {
+        let steps: [Step] = plan.flatMap(\.steps)
+        var refusals: [Failure] = plan.compactMap { difference in
+            difference.objection.flatMap {
+                difference.steps.last?.source?.failure("topic \(difference.name): \($0)")
+            }
+        }
         for step in steps {
             guard case .addAcl(let acl) = step.action else { continue }
             do { try acl.requireEffect() } catch let failure as Failure {
@@ -96,16 +106,11 @@ struct Apply: ParsableCommand {
     }
 
     private func confirm(_ plan: [Difference]) throws {
-        let losses: Int = plan.count { $0.loss != nil }
+        let losses: Int = plan.count { !$0.losses.isEmpty }
         if prune || losses > 0 { try options.announceCluster() }
-        guard losses > 0, !yes else { return }
-        let subject: String = "\(Count.of(losses, "change")) of the plan cannot be undone"
-        guard StandardStream.input.isTerminal else {
-            throw Failure(
-                "nothing was changed, because \(subject)", advice: "--yes applies it all the same.")
-        }
-        Notice.print("\(subject); type yes to continue:")
-        try Confirmation.read()
+        guard losses > 0 else { return }
+        try consent.ask(
+            because: "the plan destroys or opens something in \(Count.of(losses, "change"))")
     }
 
     private func make(_ steps: [Step], by client: KafkaClient) throws {

@@ -11,12 +11,31 @@ import Syscalls
 /// Finds the differences between a cluster and a file, with a few requests however large both are.
 struct Comparison {
     let client: KafkaClient
-    /// Whether what only the cluster has is a difference.
+    let file: Declaration
+    /// Whether ACLs, quotas and settings that only the cluster has are differences.
     let findsExtras: Bool
+    /// Whether such topics and users are, whose deletion a file cannot undo.
+    let deletes: Bool
 
-    func differences(from file: Declaration) throws -> [Difference] {
-        try (file.topics.map(compare(topics:)) ?? []) + (file.acls.map(compare(acls:)) ?? [])
-            + (file.quotas.map(compare(quotas:)) ?? []) + (file.users.map(compare(users:)) ?? [])
+    /// The differences, each with what its steps would destroy or open.
+    func differences() throws -> [Difference] {
+        var all: [Difference] = try file.topics.map(compare(topics:)) ?? []
+        all += try file.acls.map(compare(acls:)) ?? []
+        all += try file.quotas.map(compare(quotas:)) ?? []
+        all += try file.users.map { try compare(users: $0.map(\.name)) } ?? []
+        let changes: [(index: Int, change: LossSurvey.Change)] = all.indices.flatMap { index in
+            all[index].steps.compactMap(\.change).map { (index, $0) }
+        }
+        let losses: [[Loss]] = try LossSurvey(by: client).losses(of: changes.map(\.change))
+        for (each, found) in zip(changes, losses) {
+            all[each.index].losses += found.filter(needsConsent)
+        }
+        return all
+    }
+
+    /// A file with a scope is meant to revoke permissions, and can grant them again.
+    private func needsConsent(_ loss: Loss) -> Bool {
+        if case .permission = loss.cause { file.scope == nil } else { true }
     }
 
     private func compare(topics: [DeclaredTopic]) throws -> [Difference] {
@@ -35,15 +54,26 @@ struct Comparison {
         }
         let changing: Set<String> = Set(
             topics.filter { present[$0.name]?.lacking($0).isEmpty == false }.map(\.name))
-        // What a change deletes depends on settings that the file does not name.
+        // The effect of a change depends on settings that the file does not name.
         let whole: [PresentTopic] =
             try findsExtras
             ? []
             : PresentTopic.all(
                 all.filter { changing.contains($0.name ?? "") }, keys: nil, by: client)
         let known: [String: PresentTopic] = present.merging(whole.map { ($0.name, $0) }) { $1 }
-        let others: [MetadataResponse.Topics] = all.filter {
-            findsExtras && PresentTopic.isOfUsers($0) && !names.contains($0.name ?? "")
+        return try topics.flatMap { topic in
+            try known[topic.name].map { try compare(topic, with: $0) } ?? [creation(of: topic)]
+        }
+            + extras(among: deletes ? all.filter { !names.contains($0.name ?? "") } : []).map {
+                Difference(action: .remove, type: "topic", name: $0, steps: [Step(.delete($0))])
+            }
+    }
+
+    /// The names of those undeclared topics that the file may delete.
+    private func extras(among topics: [MetadataResponse.Topics]) throws -> [String] {
+        let others: [MetadataResponse.Topics] = topics.filter {
+            PresentTopic.isOfUsers($0) && file.owns(.topic($0.name ?? ""))
+                && !file.excludes($0.name ?? "")
         }
         // Only its settings tell whether a topic with such a name is a temporary one.
         let doubtful: [MetadataResponse.Topics] = others.filter {
@@ -53,14 +83,8 @@ struct Comparison {
             doubtful.compactMap(\.name)
         )
         .union(PresentTopic.all(doubtful, keys: PresentTopic.basicKeys, by: client).map(\.name))
-        return try topics.flatMap { topic in
-            try known[topic.name].map { try compare(topic, with: $0) } ?? [creation(of: topic)]
-        }
-            + extras.sorted().map {
-                Difference(
-                    action: .remove, type: "topic", name: $0, steps: [Step(.delete($0))],
-                    loss: "deletes all its records")
-            }
+        return try extras.subtracting(ApplicationTopics.owned(among: Array(extras), by: client))
+            .sorted()
     }
 
     private func creation(of topic: DeclaredTopic) -> Difference {
@@ -130,38 +154,9 @@ struct Comparison {
                 "\($0): \(own[$0] ?? "(default)") -> \($1 ?? "(default)")"
             }
             difference.steps.append(Step(.configure(topic.name, changes), for: topic.source))
-            difference.loss = Self.loss(of: changes, to: present.values)
+            difference.objection = SettingChanges.idleRetention(in: changes, beside: present.values)
         }
         return (difference.steps.isEmpty ? [] : [difference]) + others
-    }
-
-    /// Says what new settings delete.
-    private static func loss(of changes: [(key: String, value: String?)], to old: [String: String])
-        -> String?
-    {
-        var new: [String: String] = old
-        for case (let key, let value?) in changes { new[key] = value }
-        switch RecordLoss.all(
-            from: TopicConfiguration(overrides: old), to: TopicConfiguration(overrides: new)
-        ).first {
-        case .time(let age)?: return "deletes the records that are older than \(age) ms"
-        case .size(let limit)?: return "deletes the records beyond \(limit) bytes in a partition"
-        case .compaction?: return "lets compaction delete records that it has kept so far"
-        case .tier?: return "deletes the records in the object store"
-        case .table(let age)?:
-            return "deletes the rows of its lake table that are older than \(age) ms"
-        case .expiry(let age)?: return "deletes the rows that do not change for \(age) ms"
-        case nil:
-            // Brokers do not tell the default that a setting hides, if they have it in another unit.
-            let words: [String] = [
-                "retention", "cleanup.policy", "compaction.lag", "remote.",
-                TopicSettings.changesName,
-            ]
-            return changes.first { key, value in
-                (value == nil || key == TopicSettings.changesName && value == "false")
-                    && words.contains { key.contains($0) }
-            }.map { "can delete records that \($0.key) has kept so far" }
-        }
     }
 
     private func compare(acls: [(acl: Acl, source: DocumentValue?)]) throws -> [Difference] {
@@ -171,7 +166,9 @@ struct Comparison {
         } catch {
             guard acls.isEmpty, case .refused(.securityDisabled, _, _) = error else { throw error }
         }
-        let extras: [Acl] = findsExtras ? present.subtracting(acls.map(\.acl)).inOrder : []
+        let extras: [Acl] =
+            findsExtras
+            ? present.subtracting(acls.map(\.acl)).filter { file.owns(.acl($0)) }.inOrder : []
         // Nodes that are no super users stop without their ACLs, and nobody could add them again.
         func nodes(in acls: [Acl]) -> Set<String> {
             Set(
@@ -181,19 +178,31 @@ struct Comparison {
                 }.map(\.principal))
         }
         let endangered: Set<String> = nodes(in: extras).subtracting(nodes(in: acls.map(\.acl)))
+        func reason(toKeep acl: Acl) -> String? {
+            guard acl.permission == .allow else { return nil }
+            if endangered.contains(acl.principal) {
+                return "nodes may log in as \(acl.principal), which has CLUSTER_ACTION"
+            }
+            let isOwn: Bool =
+                acl.principal == client.principal
+                || acl.letsChangeAcls && client.mayBe(acl.principal)
+            return isOwn ? "this command may depend on it" : nil
+        }
         return acls.filter { !present.contains($0.acl) }.map {
             Difference(
                 action: .add, type: "acl", name: "\($0)", steps: [Step(.addAcl($0), for: $1)])
         }
-            + extras.map {
-                endangered.contains($0.principal) && $0.permission == .allow
-                    ? Difference(
-                        action: .manual, type: "acl", name: "\($0)",
-                        details: [
-                            "nodes may log in as \($0.principal), which has CLUSTER_ACTION; add the ACL to the file, or delete it with strom acl delete"
-                        ])
-                    : Difference(
-                        action: .remove, type: "acl", name: "\($0)", steps: [Step(.removeAcl($0))])
+            + extras.map { acl in
+                guard let reason = reason(toKeep: acl) else {
+                    return Difference(
+                        action: .remove, type: "acl", name: "\(acl)", steps: [Step(.removeAcl(acl))]
+                    )
+                }
+                return Difference(
+                    action: .manual, type: "acl", name: "\(acl)",
+                    details: [
+                        "\(reason); add the ACL to the file, or delete it with strom acl delete"
+                    ])
             }
     }
 
@@ -210,7 +219,7 @@ struct Comparison {
                 })
         }
         var present: [Set<QuotaPart>: EntityQuotas] = Dictionary(
-            try client.quotas(of: []).map { (key($0), $0) }
+            try client.quotas(of: []).filter { file.owns(.quota($0.entity)) }.map { (key($0), $0) }
         ) { $1 }
         func difference(_ wanted: EntityQuotas, _ old: [String: Double], _ source: DocumentValue?)
             -> Difference?
@@ -246,7 +255,8 @@ struct Comparison {
                     "the user does not exist, and the file has no password; `\(commandLine("user add", $0))` asks for one"
                 ])
         }
-            + present.filter { findsExtras && !wanted.contains($0.name) }.map {
+            + present.filter { deletes && !wanted.contains($0.name) && file.owns(.user($0.name)) }
+            .map {
                 $0.name == client.user
                     ? Difference(
                         action: .manual, type: "user", name: $0.name,
@@ -255,8 +265,7 @@ struct Comparison {
                         ])
                     : Difference(
                         action: .remove, type: "user", name: $0.name,
-                        steps: [Step(.deleteUser($0))],
-                        loss: "deletes the password")
+                        steps: [Step(.deleteUser($0))])
             }
     }
 }

@@ -5,20 +5,30 @@ import Configuration
 import KafkaClient
 import Security
 import Syscalls
-import UserInput
 
 extension Declaration {
     /// Reads a file, and refuses with the line whatever it does not understand.
     init(_ document: DocumentValue) throws {
         let sections: [String: DocumentValue] = try document.members(
-            of: "the file", known: Section.allCases.map(\.rawValue))
+            of: "the file", known: Section.allCases.map(\.rawValue) + ["scope", "exclude"])
+        scope = try sections["scope"].map(Scope.init)
+        excluded = try (sections["exclude"]?.oneOrMore ?? []).map { item in
+            let name: String = try item.name("an entry of exclude")
+            let stem: String = name.hasSuffix("*") ? String(name.dropLast()) : name
+            guard TopicPattern.isPattern(stem) else { return name }
+            throw item.failure(
+                "no topic can have the name \(name)",
+                advice: "Write a name, or a prefix with * after it.")
+        }
         topics = try sections["topics"]?.entries("topics", DeclaredTopic.init) {
             "topic \($0.name)"
         }
         quotas = try sections["quotas"]?.entries("quotas", { (try Self.quotas($0), $0) }) {
             $0.0.entityName
         }
-        users = try sections["users"]?.entries("users", { try $0.name("a user") }) { "user \($0)" }
+        users = try sections["users"]?.entries("users", { (try $0.name("a user"), $0) }) {
+            "user \($0.0)"
+        }
         // Two entries for the same ACL do not contradict each other.
         var seen: Set<Acl> = []
         acls = try sections["acls"]?.items("acls").flatMap { item in
@@ -129,11 +139,11 @@ extension DocumentValue {
         }
     }
 
-    fileprivate var oneOrMore: [DocumentValue] {
+    var oneOrMore: [DocumentValue] {
         if case .list(let items) = content { items } else { [self] }
     }
 
-    fileprivate func name(_ member: String) throws -> String {
+    func name(_ member: String) throws -> String {
         let text: String = try text(member)
         guard !text.isEmpty else { throw failure("\(member) is empty") }
         return text
@@ -185,9 +195,7 @@ extension DocumentValue {
             return words[text.lowercased()] ?? text.lowercased()
         case .int?, .short?, .long?:
             if let number = try number(text) { return number }
-            return (key.hasSuffix(".ms") ? try? LengthOfTime(text) : nil).map {
-                "\($0.milliseconds)"
-            } ?? text
+            return KeyValue(key: key, value: text).numberOfUnits.map { "\($0)" } ?? text
         default: return text
         }
     }

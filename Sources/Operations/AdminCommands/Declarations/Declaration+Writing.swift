@@ -12,7 +12,8 @@ extension Declaration {
     private var json: JSON {
         let sections: [(Section, [JSON]?)] = [
             (.topics, topics?.map(\.json)), (.acls, acls.map { Self.json($0.map(\.acl)) }),
-            (.quotas, quotas?.map { Self.json($0.quotas) }), (.users, users?.map(JSON.string)),
+            (.quotas, quotas?.map { Self.json($0.quotas) }),
+            (.users, users?.map { .string($0.name) }),
         ]
         return .object(
             sections.compactMap { section, items in items.map { (section.rawValue, .array($0)) } })

@@ -7,7 +7,7 @@ import Security
 ///
 /// A section that is nil is not in the file, so nothing of its kind is compared or removed.
 struct Declaration {
-    /// The members of the file.
+    /// The members of the file that list things.
     enum Section: String, CaseIterable {
         case topics, acls, quotas, users
     }
@@ -15,7 +15,20 @@ struct Declaration {
     var topics: [DeclaredTopic]?
     var acls: [(acl: Acl, source: DocumentValue?)]?
     var quotas: [(quotas: EntityQuotas, source: DocumentValue?)]?
-    var users: [String]?
+    var users: [(name: String, source: DocumentValue?)]?
+    /// Without one, it owns all that the `otherScopes` do not.
+    var scope: Scope?
+    var otherScopes: [Scope] = []
+    /// The topics that are never deleted; a name that ends in `*` is a prefix.
+    var excluded: [String] = []
+
+    func owns(_ thing: Scope.Thing) -> Bool {
+        scope?.owns(thing) ?? !otherScopes.contains { $0.owns(thing) }
+    }
+
+    func excludes(_ topic: String) -> Bool {
+        excluded.contains { $0.hasSuffix("*") ? topic.hasPrefix($0.dropLast()) : topic == $0 }
+    }
 }
 
 /// A topic in a ``Declaration``; a number that is nil is the brokers' default for a new topic, and any for an old one.

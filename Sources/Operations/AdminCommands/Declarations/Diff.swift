@@ -11,18 +11,18 @@ struct Diff: ParsableCommand {
         discussion: """
             A line begins with + for what the cluster lacks, ~ for what differs, - for what
             only the cluster has, and ! for what `strom apply` cannot change. The exit code
-            is 0 if nothing differs, and 2 if something does.
+            is 0 if nothing differs, and 2 if something does. A file with a scope is
+            compared only with what it owns.
 
             EXAMPLES
               strom diff cluster.yaml
-              strom diff team.yaml --ignore-extra --json
+              strom diff teams/ --json
             """)
 
     /// The exit code for differences; 1 says that the command has failed.
     static let exitCode: Int32 = 2
 
-    @Argument(help: "The file, in YAML or JSON; - is standard input.")
-    var file: FilePath
+    @OptionGroup var files: DeclarationFiles
 
     @Flag(help: "Leave out what only the cluster has.")
     var ignoreExtra: Bool = false
@@ -30,15 +30,19 @@ struct Diff: ParsableCommand {
     @OptionGroup var options: ClientOptions
 
     func run() throws {
-        let declaration: Declaration = try Declaration(DocumentValue.read(file))
+        let declarations: [Declaration] = try files.read()
         let client: KafkaClient = try options.client()
-        let differences: [Difference] = try Comparison(
-            client: client, findsExtras: !ignoreExtra
-        ).differences(from: declaration)
+        let differences: [Difference] = try declarations.flatMap {
+            try Comparison(
+                client: client, file: $0, findsExtras: !ignoreExtra, deletes: !ignoreExtra
+            ).differences()
+        }
         try options.json
             ? Output.print(.object([("differences", .array(differences.map(\.json)))]))
             : Self.print(differences)
-        if declaration.topics != nil, !ignoreExtra { try client.requireAllTopics() }
+        if declarations.contains(where: { $0.topics != nil && $0.scope == nil }), !ignoreExtra {
+            try client.requireAllTopics()
+        }
         guard differences.isEmpty else { throw Failure("", exitCode: Self.exitCode) }
     }
 

@@ -16,8 +16,10 @@ struct Difference {
     let name: String
     var details: [String] = []
     var steps: [Step] = []
-    /// What the steps destroy, so that they need a confirmation.
-    var loss: String?
+    /// What the steps destroy or open, so that they need a confirmation.
+    var losses: [Loss] = []
+    /// Why a step would have no effect, so that the plan is refused.
+    var objection: String?
 
     var lines: [String] {
         let sign: String =
@@ -28,13 +30,14 @@ struct Difference {
             case .manual: "!"
             }
         return ["\(sign) \(type) \(name)"]
-            + (details + (loss.map { ["this \($0)"] } ?? [])).map { "    " + $0 }
+            + (details + losses.map { "this \($0.text)" }).map { "    " + $0 }
     }
 
     var json: JSON {
         .object([
             ("action", .string(action.rawValue)), ("type", .string(type)), ("name", .string(name)),
-            ("details", JSON(names: details)), ("loss", JSON(loss)),
+            ("details", JSON(names: details)),
+            ("loss", JSON(losses.isEmpty ? nil : losses.map(\.text).joined(separator: "; "))),
         ])
     }
 }

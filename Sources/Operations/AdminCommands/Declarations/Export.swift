@@ -76,7 +76,7 @@ struct Export: ParsableCommand {
             file.quotas = try client.quotas(of: []).sorted { $0.entityName < $1.entityName }.map {
                 ($0, nil)
             }
-        case .users: file.users = try client.users().map(\.name)
+        case .users: file.users = try client.users().map { ($0.name, nil) }
         }
     }
 

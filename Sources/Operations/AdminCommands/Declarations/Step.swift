@@ -1,3 +1,4 @@
+import Administration
 import Commands
 import KafkaClient
 import Security
@@ -39,6 +40,18 @@ struct Step {
         case .deleteUser: 7
         case .removeAcl(let acl):
             acl.pattern.type == .cluster ? 10 : acl.permission == .deny ? 9 : 8
+        }
+    }
+
+    /// Nil if it cannot cause a loss.
+    var change: LossSurvey.Change? {
+        switch action {
+        case .configure(let topic, let changes): .configure(.topic(topic), changes)
+        case .grow(let topic, _): .addPartitions(topic: topic)
+        case .delete(let topic): .deleteTopic(topic)
+        case .deleteUser(let user): .deleteUser(user.name)
+        case .removeAcl(let acl): .removeAcl(acl)
+        case .create, .limit, .addAcl: nil
         }
     }
 

@@ -69,7 +69,8 @@ final class FirstFetches {
     /// A time before which no member has read; zero if the history, which is short, lacks the joining of one.
     private static func beginning(of group: GroupDescription, _ history: [GroupRebalance]) -> Int64
     {
-        let joined: Set<String> = Set(history.filter { $0.cause == "joined" }.compactMap(\.memberID))
+        let joined: Set<String> = Set(
+            history.filter { $0.cause == "joined" }.compactMap(\.memberID))
         return joined.isSuperset(of: group.members.map(\.id)) ? history.last?.timeMs ?? 0 : 0
     }
 

@@ -22,6 +22,8 @@ struct GroupDelete: ParsableCommand {
     @Flag(help: "If a group does not exist, succeed.")
     var ifExists = false
 
+    @OptionGroup var consent: LossConsent
+
     @OptionGroup var dryRun: DryRun
 
     @OptionGroup var options: ClientOptions
@@ -29,7 +31,9 @@ struct GroupDelete: ParsableCommand {
     func run() throws {
         try options.announceCluster()
         let client = try options.client()
-        try Each.delete(try groups.resolved(by: client), dryRun, asJSON: options.json) { name in
+        let names: [String] = try groups.resolved(by: client)
+        try consent.obtain(for: names.map { .deleteGroup($0) }, by: client, dryRun)
+        try Each.delete(names, dryRun, asJSON: options.json) { name in
             do {
                 if dryRun.isOn {
                     try client.require(.delete, onGroup: name)

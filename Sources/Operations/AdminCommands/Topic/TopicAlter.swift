@@ -11,6 +11,10 @@ struct TopicAlter: ParsableCommand {
         commandName: "alter",
         abstract: "Change a topic's settings, or add partitions.",
         discussion: """
+            At a terminal, it asks before a new value deletes records, and before a
+            compacted topic with records gets more partitions. A script needs --yes for
+            those partitions, and if more than half of the records can go.
+
             EXAMPLES
               strom topic alter orders --partitions 24
               strom topic alter orders --set retention.ms=3600000 --unset segment.bytes
@@ -35,6 +39,8 @@ struct TopicAlter: ParsableCommand {
 
     @Flag(help: "If the topic does not exist, succeed.")
     var ifExists = false
+
+    @OptionGroup var consent: LossConsent
 
     @OptionGroup var dryRun: DryRun
 
@@ -65,10 +71,12 @@ struct TopicAlter: ParsableCommand {
         let growth: Int32? = try partitions.flatMap {
             try client.topic(name).partitions.count == $0 && !KafkaTool.isCalled ? nil : $0
         }
-        guard !dryRun.isOn else {
-            let steps: [Step] = growth.map { [Step(.grow(name, to: $0))] } ?? []
-            return try StepSender(client: client, onlyValidates: true).send(steps)
-        }
+        let steps: [Step] = growth.map { [Step(.grow(name, to: $0))] } ?? []
+        try StepSender(client: client, onlyValidates: true).send(steps)
+        try consent.obtain(
+            for: [.configure(.topic(name), changes.changes)] + steps.compactMap(\.change),
+            by: client, dryRun)
+        guard !dryRun.isOn else { return }
         if let growth {
             try client.addPartitions(to: name, count: growth)
             if let warning = try LakeClient(beside: client)?.splitWarning(for: name) {

@@ -60,7 +60,7 @@ struct TopicCreate: ParsableCommand {
 
     func run() throws {
         let client = try options.client()
-        let configs = config.map(\.withMilliseconds).map { ($0.key, $0.value) }
+        let configs = config.map(\.withoutUnit).map { ($0.key, $0.value) }
         var results: [JSON] = []
         try Each.of(names) { name in
             do {

@@ -1,5 +1,6 @@
 import Administration
 internal import ArgumentParser
+import ClusterMetadata
 import Commands
 import KafkaClient
 import Syscalls
@@ -30,6 +31,13 @@ struct TopicDelete: ParsableCommand {
     @Flag(help: "If a topic does not exist, succeed.")
     var ifExists = false
 
+    @Flag(
+        name: .customLong("internal"),
+        help: "Allow the brokers' own topics, such as __consumer_offsets and _schemas.")
+    var allowsInternal: Bool = false
+
+    @OptionGroup var consent: LossConsent
+
     @OptionGroup var dryRun: DryRun
 
     @OptionGroup var options: ClientOptions
@@ -51,6 +59,12 @@ struct TopicDelete: ParsableCommand {
             try matching.map { try TopicPattern.names(matching: $0, sparesOwn: true, by: client) }
             ?? names
         if let matching, names.isEmpty, !ifExists { throw Failure.noMatch(matching) }
+        if let own = names.first(where: TopicName.isOfBrokers), !allowsInternal {
+            throw Failure(
+                "nothing was deleted, because the brokers keep their own state in \(own)",
+                advice: "--internal deletes it all the same.")
+        }
+        try consent.obtain(for: names.map { .deleteTopic($0) }, by: client, dryRun)
         let tables = try LakeClient(beside: client)?.filledTables() ?? [:]
         defer { if !dryRun.isOn { TestingBrokers.awaitMetadata(client) } }
         try Each.delete(names, dryRun, asJSON: options.json) { name in

@@ -45,6 +45,8 @@ struct TopicDeleteRecords: ParsableCommand {
     @Flag(help: "Also delete records that the topic's lake table does not have yet.")
     var skipLakeFlush: Bool = false
 
+    @OptionGroup var consent: LossConsent
+
     @OptionGroup var dryRun: DryRun
 
     @OptionGroup var options: ClientOptions
@@ -64,6 +66,12 @@ struct TopicDeleteRecords: ParsableCommand {
         if case .time(let time)? = before { Notice.print(time, for: "--before") }
         var kept: [(partition: PartitionName, first: Offset)] = []
         let steps = try steps(client)
+        let changes: [LossSurvey.Change] = Dictionary(grouping: steps, by: \.partition.topic)
+            .sorted { $0.key < $1.key }.map { topic, own in
+                .deleteRecords(
+                    topic: topic, before: Dictionary(own.map { ($0.index, $1) }) { $1 })
+            }
+        try consent.obtain(for: changes, by: client, dryRun)
         if !skipLakeFlush, !dryRun.isOn {
             try LakeClient(beside: client)?.flush(before: steps, orElse: "--skip-lake-flush")
         }
@@ -96,10 +104,7 @@ struct TopicDeleteRecords: ParsableCommand {
                 .offsetOutOfRange, subject: "partition \(partition.index) of \(partition.topic)",
                 message: nil)
         }
-        let first: Offset = offset < .zero ? end : max(start, offset)
-        Notice.print(
-            "\(partition): up to \(Count.of(start.distance(to: first), "record")) would be deleted")
-        return first
+        return offset < .zero ? end : max(start, offset)
     }
 
     /// The partitions with the first offset to keep.

@@ -16,6 +16,8 @@ struct UserDelete: ParsableCommand {
     @Flag(help: "If a user does not exist, succeed.")
     var ifExists: Bool = false
 
+    @OptionGroup var consent: LossConsent
+
     @OptionGroup var dryRun: DryRun
 
     @OptionGroup var options: ClientOptions
@@ -26,8 +28,9 @@ struct UserDelete: ParsableCommand {
         let users = try client.users(names)
         let missing: [String] = names.filter { name in !users.contains { $0.name == name } }
         if let name = missing.first, !ifExists { throw Failure(noUser: name) }
-        try StepSender(client: client, onlyValidates: dryRun.isOn).send(
-            users.map { Step(.deleteUser($0)) })
+        let steps: [Step] = users.map { Step(.deleteUser($0)) }
+        try consent.obtain(for: steps.compactMap(\.change), by: client, dryRun)
+        try StepSender(client: client, onlyValidates: dryRun.isOn).send(steps)
         try Output.print(
             users: names.filter { !missing.contains($0) }, dryRun.words("deleted"),
             asJSON: options.json)

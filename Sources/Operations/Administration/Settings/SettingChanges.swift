@@ -7,7 +7,7 @@ package import Syscalls
 package struct SettingChanges {
     private let client: KafkaClient
     private let resource: ConfigResource
-    private let changes: [(key: String, value: String?)]
+    package let changes: [(key: String, value: String?)]
 
     /// Checks that the settings to reset exist: a broker accepts any name there.
     package init(
@@ -25,6 +25,55 @@ package struct SettingChanges {
     }
 
     package var isEmpty: Bool { changes.isEmpty }
+
+    /// Throws for a new value that brokers would store and never use.
+    package func requireEffect() throws {
+        let names: [String] = changes.filter { $0.value != nil }.map(\.key)
+        switch resource {
+        case .topic(let topic) where names.contains(where: RecordLoss.depends):
+            guard let settings = try client.configs(nil, ofTopics: [topic])[topic] else { return }
+            var values: [String: String] = [:]
+            for setting in settings { values[setting.name] = setting.value }
+            guard let reason = Self.idleRetention(in: changes, beside: values) else { return }
+            throw Failure("topic \(topic): \(reason)")
+        case .broker, .allBrokers:
+            // Brokers keep any name, for Kafka's plug-ins.
+            let unknown: [String] = names.filter { BrokerSettings.row($0) == nil }
+            guard !unknown.isEmpty, let known = try Self.names(of: resource, by: client),
+                let name = unknown.first(where: { !known.contains($0) })
+            else { return }
+            throw Failure.noSetting(name, of: resource, among: known)
+        default: return
+        }
+    }
+
+    /// Says why a new limit of retention would delete nothing from a topic that has these values now.
+    package static func idleRetention(
+        in changes: [(key: String, value: String?)], beside old: [String: String]
+    ) -> String? {
+        // What a reset leaves is not known here.
+        guard !changes.contains(where: { $0.key == "cleanup.policy" && $0.value == nil }) else {
+            return nil
+        }
+        let topic: TopicConfiguration = TopicConfiguration(
+            overrides: changes.reduce(into: old) { $0[$1.key] = $1.value })
+        for case (let key, let value?) in changes where Int64(value) ?? -1 >= 0 && old[key] != value
+        {
+            // The input of a merged table takes its retention.
+            if ImpliedValues.retention.contains(key), !topic.cleanupPolicy.contains(.delete),
+                !topic.definition.isMerged
+            {
+                return "\(key) would delete nothing, because cleanup.policy does not include delete"
+            }
+            if key.hasPrefix("local.retention."), !topic.remoteStorageEnable,
+                !topic.definition.isDiskless
+            {
+                return "\(key) would delete nothing without tiered storage; "
+                    + "\(key.dropFirst("local.".count)) limits what the topic keeps"
+            }
+        }
+        return nil
+    }
 
     /// Changes the settings, or only checks whether the broker accepts them.
     package func apply(onlyValidating: Bool = false) throws(ClientError) {

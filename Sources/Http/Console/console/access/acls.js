@@ -1,7 +1,7 @@
 /** @import {View} from "../ui/view.js" */
 import { call, path } from "../lib/api.js";
 import { h } from "../lib/dom.js";
-import { confirmLoss } from "../ui/dialog.js";
+import { confirmLoss, lossNotices } from "../ui/dialog.js";
 import { field, valuesOf } from "../ui/form.js";
 import { action, badge, dim, empty, notice } from "../ui/parts.js";
 import { table } from "../ui/table.js";
@@ -28,6 +28,11 @@ function remove(view, acl) {
         loses: `${acl.principal} ${
             acl.permission === "DENY" ? "is no longer denied" : "loses"
         } ${what}, unless another ACL says the same.`,
+        async caution() {
+            /** @type {Api.RecordLoss[]} */
+            const losses = await call("POST", "acls/delete/preview", { body: { acls: [acl] } });
+            return lossNotices(losses.filter(({ cause }) => cause !== "permission" && cause !== "denial"));
+        },
         act: () => call("POST", "acls/delete", { body: { acls: [acl] } }),
     });
 }

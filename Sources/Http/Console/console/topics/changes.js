@@ -3,7 +3,7 @@
 import { call, path } from "../lib/api.js";
 import { bytes, count, plural, sum } from "../lib/format.js";
 import { plain } from "../lib/units.js";
-import { ask, confirmLoss, warn } from "../ui/dialog.js";
+import { ask, confirmLoss, lossNotices, warn } from "../ui/dialog.js";
 import { choice, field, LIST_OF_NUMBERS, LOCAL_TIME, numbers } from "../ui/form.js";
 import { notice, row } from "../ui/parts.js";
 
@@ -91,10 +91,10 @@ export function addPartitions(view, { topic, partitions }) {
             notice(
                 "warn",
                 "Partitions cannot be removed again.",
-                "New records of a key may go to another partition than its old ones. " +
-                    "An upsert table then keeps the key's old row, even after a tombstone.",
+                "New records of a key may go to another partition than its old ones.",
             ),
         ],
+        caution: async () => lossNotices(await call("POST", path`topics/${topic}/partitions/preview`)),
         act: ({ total }) => call("POST", path`topics/${topic}/partitions`, { body: { partitions: +total } }),
     });
 }

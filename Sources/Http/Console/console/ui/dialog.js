@@ -2,6 +2,7 @@
 /** @import {Child} from "../lib/dom.js" */
 /** @import {Values} from "./form.js" */
 import { find, h, patch } from "../lib/dom.js";
+import { session } from "../lib/session.js";
 import { check, field, valuesOf } from "./form.js";
 import { button, failure, notice, prose, toast } from "./parts.js";
 
@@ -65,7 +66,8 @@ export function ask(view, { title, verb, body, preview, loss, caution, act, done
     }
 
     const buttons = h("div.row.end", {}, button("Cancel", () => dialog.close()), submit);
-    const form = h("form.stack", {}, h("h2", {}, title), fields, outcome, buttons);
+    const place = session?.name && h("div", {}, "In the cluster ", h("strong.cluster-name", {}, session.name));
+    const form = h("form.stack", {}, h("h2", {}, title), place, fields, outcome, buttons);
     form.onsubmit = async (event) => {
         event.preventDefault();
         find("[role=alert]", outcome)?.remove();
@@ -84,6 +86,9 @@ export function ask(view, { title, verb, body, preview, loss, caution, act, done
     dialog.addEventListener("close", () => closed.abort());
     find("input, select, textarea", fields)?.focus();
 }
+
+/** The losses that a preview has found, in the broker's words. @param {Api.RecordLoss[]} losses */
+export const lossNotices = (losses) => losses.length > 0 && losses.map(({ text }) => notice("bad", prose(`This ${text}.`)));
 
 /**
  * Says what will be lost, and with `typed` asks for that name.

@@ -9,6 +9,7 @@ import { choice, field } from "./form.js";
 import { action, badge, dim, empty, notice, prose } from "./parts.js";
 import { grid, table } from "./table.js";
 
+/** @type {Record<string, string | undefined>} */
 const CAUSES = {
     time: "older than the retention",
     size: "beyond the size",
@@ -17,7 +18,7 @@ const CAUSES = {
     table: "old rows of its lake table",
     expiry: "rows that do not change within that time",
 };
-const DELETING = /retention|expiry\.ms|cleanup\.policy|compaction\.lag|^remote\.|^strom\.lake/;
+const DELETING = /retention|expiry\.ms|cleanup\.policy|compaction\.lag|^remote\.|^strom\.(lake|changes)/;
 
 /** @param {Api.RecordLoss[]} losses of one topic overlap, unless they are of its table */
 function amount(losses) {
@@ -43,7 +44,7 @@ async function lossOf(route, key, value) {
             { title: "Topic", value: (l) => l.topic ?? "those that you may not see", classes: "wrap" },
             { title: "Records", value: (l) => l.records, format: count },
             { title: "Of", value: (l) => l.total, format: count },
-            { title: "Which", value: (l) => CAUSES[l.cause], classes: "wrap" },
+            { title: "Which", value: (l) => CAUSES[l.cause] ?? l.text, classes: "wrap" },
         ]),
         losses.length > 10 && dim(`And ${count(losses.length - 10)} more.`),
     ];

@@ -70,6 +70,7 @@ export function surround(main) {
     main.before(h("header.side", {}, [
         button("Skip to the page", () => main.focus(), "unseen"),
         h("a.brand", { href: "#/" }, h("img", { src: "icon.svg", alt: "", width: 24, height: 24 }), "Strom"),
+        session.name && h("strong.cluster-name", { title: "The name of this cluster" }, session.name),
         button([icon("search"), "Go to", h("kbd", {}, "Ctrl K")], jump, "jump"),
         h("nav", { "aria-label": "Sections" }, links),
         h("div.account", {}, [

@@ -2,6 +2,7 @@
 /** @import {Query} from "../lib/api.js" */
 import { call, search } from "../lib/api.js";
 import { h, patch } from "../lib/dom.js";
+import { session } from "../lib/session.js";
 import { button, failure, heading } from "./parts.js";
 
 /** One visit of a URL. A page is a function of its data and the URL's query, and is drawn again when either changes. */
@@ -94,7 +95,7 @@ export class View {
         if (isFirst) root.replaceChildren();
         patch(root, [h("div", { hidden: !(stale && problem) }, stale && problem), page]);
         root.ariaBusy = null;
-        document.title = `${root.querySelector("h1")?.textContent} · Strom`;
+        document.title = `${root.querySelector("h1")?.textContent} · ${session?.name ?? "Strom"}`;
         if (isFirst && document.activeElement === document.body) root.focus({ preventScroll: true });
     }
 }

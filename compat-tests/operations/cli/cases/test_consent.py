@@ -1,0 +1,132 @@
+"""No command destroys or opens something unasked, and none accepts a value that has no effect."""
+
+import os
+import pty
+import time
+
+import pytest
+from confluent_kafka import Producer
+from lib import commands
+from lib.commands import said, strom
+from lib.declared import own
+from lib.mirror import rights
+
+DAY_MS = 86_400_000
+
+
+def fill(broker, topic, ages_in_days, *settings):
+    strom(broker, "topic", "create", topic, *(f"--config={setting}" for setting in settings))
+    producer = Producer({"bootstrap.servers": broker.bootstrap})
+    for number, age in enumerate(ages_in_days):
+        producer.produce(topic, "x", str(number), timestamp=int(time.time() * 1000) - age * DAY_MS)
+    assert producer.flush(60) == 0
+
+
+def answering(answer, broker, *words):
+    """Runs a command whose input is a terminal."""
+    keyboard, terminal = pty.openpty()
+    try:
+        os.write(keyboard, f"{answer}\n".encode())
+        return commands.run(broker, *words, text=None, stdin=terminal)
+    finally:
+        os.close(keyboard)
+        os.close(terminal)
+
+
+def test_a_script_needs_yes_for_a_retention_that_deletes_most_records(broker):
+    fill(broker, "orders", [5, 3, 3, 0])
+    assert "(up to 1 of 4 records)" in said(broker, "config", "set", "--topic", "orders", "retention.ms=4d", "--dry-run")
+    for words in (["config", "set", "--topic", "orders"], ["topic", "alter", "orders", "--set"]):
+        refusal = strom(broker, *words, "retention.ms=1d", code=1)
+        assert "(up to 3 of 4 records)" in refusal and "--yes" in refusal
+    assert "records of orders" in strom(broker, "config", "set", "--broker", "all", "log.retention.ms=1d", code=1)
+    assert "last of their key" in strom(broker, "config", "set", "--topic", "orders", "cleanup.policy=compact", code=1)
+    assert own(broker, "orders") == {}
+    strom(broker, "config", "set", "--topic", "orders", "retention.ms=4d")
+    strom(broker, "config", "set", "--topic", "orders", "retention.ms=1d", "--yes")
+    strom("kafka-configs", "--bootstrap-server", broker.bootstrap, "--alter", "--topic", "orders", "--add-config", "retention.ms=5")
+    assert own(broker, "orders") == {"retention.ms": "5"}
+
+
+def test_a_reset_counts_by_the_default_that_the_setting_hides(broker_with):
+    broker = broker_with(["log.retention.hours=48"])
+    fill(broker, "old", [5, 3, 0], "retention.ms=-1")
+    fill(broker, "young", [1, 1, 0], "retention.ms=-1")
+    assert "older than 172800000 ms (up to 2 of 3" in strom(broker, "config", "delete", "--topic", "old", "retention.ms", code=1)
+    strom(broker, "config", "delete", "--topic", "young", "retention.ms")
+
+
+def test_a_user_who_may_not_see_the_defaults_is_asked_in_doubt(broker_with):
+    broker = broker_with(rights.PROTECTED)
+    rights.admin(broker, "topic", "create", "t", "-c", "retention.ms=-1")
+    rights.admin(broker, "produce", "t", text="tea\n")
+    rights.admin(broker, "acl", "add", "--allow", "mover", "--operation", "all", "--topic", "t")
+    done = rights.run(broker, "config", "delete", "--topic", "t", "retention.ms", user="mover", text="")
+    assert done.returncode == 1 and "can delete records of t that retention.ms has kept" in done.stderr, done
+    assert rights.run(broker, "config", "set", "--topic", "t", "retention.ms=1d", user="mover", text="").returncode == 0
+
+
+def test_only_a_compacted_topic_with_records_needs_yes_for_more_partitions(broker):
+    fill(broker, "prices", [0], "cleanup.policy=compact")
+    fill(broker, "unused", [], "cleanup.policy=compact")
+    fill(broker, "clicks", [0])
+    assert "strom topic rescale" in strom(broker, "topic", "alter", "prices", "-p", "2", code=1)
+    assert "strom topic rescale" in said(broker, "apply", "-", text="topics: [{name: prices, partitions: 2}]", succeeds=False)
+    for words in (["unused"], ["clicks"], ["prices", "--yes"]):
+        strom(broker, "topic", "alter", *words, "-p", "2")
+
+
+def test_a_terminal_is_asked_before_a_deletion_and_a_script_is_not(broker):
+    fill(broker, "orders", [0, 0])
+    strom(broker, "group", "reset", "billing", "--create", "--topic", "orders", "--to-earliest", "--execute")
+    for words, loss in [
+        (["group", "delete", "billing"], "offsets of group billing (up to 1 offset)"),
+        (["topic", "delete-records", "orders", "--before", "1"], "oldest records of orders (up to 1 of 2 records)"),
+        (["topic", "delete", "orders"], "orders with all its records (up to 1 record)"),
+    ]:
+        refused = answering("no", broker, *words)
+        assert refused.returncode == 1 and loss in refused.stderr, refused
+        assert answering("yes", broker, *words).returncode == 0
+    fill(broker, "orders", [0])
+    strom(broker, "topic", "delete", "orders")
+    assert "--internal" in strom(broker, "topic", "delete", "__consumer_offsets", "--yes", code=1)
+    strom(broker, "topic", "delete", "__consumer_offsets", "--internal", "--dry-run")
+
+
+def test_a_script_needs_yes_to_open_a_resource_or_to_lock_itself_out(broker_with):
+    broker = broker_with([*rights.PROTECTED, "allow.everyone.if.no.acl.found=true"])
+    for line in ("--allow mover --operation all --cluster", "--deny spy --operation read --topic a",
+                 "--allow ann --operation read --topic a", "--allow bob --operation read --topic a"):
+        rights.admin(broker, "acl", "add", *line.split())
+
+    def delete(line):
+        return rights.run(broker, "acl", "delete", *line.split(), user="mover", text="")
+
+    assert "lifts DENY User:spy" in delete("--topic a").stderr
+    assert "can lock you out" in delete("--principal mover").stderr
+    assert delete("--deny spy --operation read --topic a").returncode == delete("--principal bob").returncode == 0
+    assert "opens it to everybody" in delete("--principal ann").stderr
+    assert len(rights.admin(broker, "acl", "list").splitlines()) == 3
+    assert delete("--principal ann --yes").returncode == 0
+
+
+@pytest.mark.parametrize("line, words", [
+    ("config set --broker all log.retenton.bytes=5", "Did you mean log.retention.bytes?"),
+    ("config set --topic clicks log.retention.ms=5", "did you mean retention.ms?"),
+    ("config set --topic clicks local.retention.ms=1d", "without tiered storage"),
+    ("topic alter prices --set retention.bytes=1GiB", "cleanup.policy does not include delete"),
+])
+def test_a_value_without_effect_is_refused(broker, line, words):
+    fill(broker, "clicks", [])
+    fill(broker, "prices", [], "cleanup.policy=compact")
+    assert words in strom(broker, *line.split(), code=1)
+    assert own(broker, "clicks") == {}
+
+
+def test_a_value_that_a_topic_has_already_passes(broker):
+    fill(broker, "prices", [], "cleanup.policy=compact", "retention.ms=1d")
+    strom(broker, "config", "set", "--topic", "prices", "retention.ms=1d")
+    text = "topics: [{name: prices, configs: {retention.ms: %s, segment.bytes: 64MiB}}]"
+    assert "line 1: topic prices: retention.ms would delete nothing" in strom(broker, "apply", "-", text=text % "2d", code=1)
+    strom(broker, "apply", "-", text=text % "1d")
+    assert own(broker, "prices")["segment.bytes"] == str(64 << 20)
