@@ -192,81 +192,84 @@ static const unsigned char file64[] = {
 #embed "console/topics/readers.js"
 };
 static const unsigned char file65[] = {
-#embed "console/ui/chart.js"
+#embed "console/topics/schemas.js"
 };
 static const unsigned char file66[] = {
-#embed "console/ui/dialog.js"
+#embed "console/ui/chart.js"
 };
 static const unsigned char file67[] = {
-#embed "console/ui/form.js"
+#embed "console/ui/dialog.js"
 };
 static const unsigned char file68[] = {
-#embed "console/ui/highlight.js"
+#embed "console/ui/form.js"
 };
 static const unsigned char file69[] = {
-#embed "console/ui/icons.js"
+#embed "console/ui/highlight.js"
 };
 static const unsigned char file70[] = {
-#embed "console/ui/jump.js"
+#embed "console/ui/icons.js"
 };
 static const unsigned char file71[] = {
-#embed "console/ui/login.js"
+#embed "console/ui/jump.js"
 };
 static const unsigned char file72[] = {
-#embed "console/ui/parts.js"
+#embed "console/ui/login.js"
 };
 static const unsigned char file73[] = {
-#embed "console/ui/settings.js"
+#embed "console/ui/parts.js"
 };
 static const unsigned char file74[] = {
-#embed "console/ui/shell.js"
+#embed "console/ui/settings.js"
 };
 static const unsigned char file75[] = {
-#embed "console/ui/table.js"
+#embed "console/ui/shell.js"
 };
 static const unsigned char file76[] = {
-#embed "console/ui/tabs.js"
+#embed "console/ui/table.js"
 };
 static const unsigned char file77[] = {
-#embed "console/ui/view.js"
+#embed "console/ui/tabs.js"
 };
 static const unsigned char file78[] = {
-#embed "openapi/access.json"
+#embed "console/ui/view.js"
 };
 static const unsigned char file79[] = {
-#embed "openapi/clients.json"
+#embed "openapi/access.json"
 };
 static const unsigned char file80[] = {
-#embed "openapi/cluster.json"
+#embed "openapi/clients.json"
 };
 static const unsigned char file81[] = {
-#embed "openapi/groups.json"
+#embed "openapi/cluster.json"
 };
 static const unsigned char file82[] = {
-#embed "openapi/keys.json"
+#embed "openapi/groups.json"
 };
 static const unsigned char file83[] = {
-#embed "openapi/moves.json"
+#embed "openapi/keys.json"
 };
 static const unsigned char file84[] = {
-#embed "openapi/proxy.json"
+#embed "openapi/moves.json"
 };
 static const unsigned char file85[] = {
-#embed "openapi/records.json"
+#embed "openapi/proxy.json"
 };
 static const unsigned char file86[] = {
-#embed "openapi/session.json"
+#embed "openapi/records.json"
 };
 static const unsigned char file87[] = {
-#embed "openapi/storage.json"
+#embed "openapi/session.json"
 };
 static const unsigned char file88[] = {
-#embed "openapi/tables.json"
+#embed "openapi/storage.json"
 };
 static const unsigned char file89[] = {
-#embed "openapi/topics.json"
+#embed "openapi/tables.json"
 };
 static const unsigned char file90[] = {
+#embed "openapi/topics.json"
+};
+static const unsigned char file91[] = {
 #embed "openapi/transactions.json"
 };
 static const asset all[] = {
@@ -334,30 +337,31 @@ static const asset all[] = {
     {"console/topics/changes.js", file62, sizeof file62},
     {"console/topics/partitions.js", file63, sizeof file63},
     {"console/topics/readers.js", file64, sizeof file64},
-    {"console/ui/chart.js", file65, sizeof file65},
-    {"console/ui/dialog.js", file66, sizeof file66},
-    {"console/ui/form.js", file67, sizeof file67},
-    {"console/ui/highlight.js", file68, sizeof file68},
-    {"console/ui/icons.js", file69, sizeof file69},
-    {"console/ui/jump.js", file70, sizeof file70},
-    {"console/ui/login.js", file71, sizeof file71},
-    {"console/ui/parts.js", file72, sizeof file72},
-    {"console/ui/settings.js", file73, sizeof file73},
-    {"console/ui/shell.js", file74, sizeof file74},
-    {"console/ui/table.js", file75, sizeof file75},
-    {"console/ui/tabs.js", file76, sizeof file76},
-    {"console/ui/view.js", file77, sizeof file77},
-    {"openapi/access.json", file78, sizeof file78},
-    {"openapi/clients.json", file79, sizeof file79},
-    {"openapi/cluster.json", file80, sizeof file80},
-    {"openapi/groups.json", file81, sizeof file81},
-    {"openapi/keys.json", file82, sizeof file82},
-    {"openapi/moves.json", file83, sizeof file83},
-    {"openapi/proxy.json", file84, sizeof file84},
-    {"openapi/records.json", file85, sizeof file85},
-    {"openapi/session.json", file86, sizeof file86},
-    {"openapi/storage.json", file87, sizeof file87},
-    {"openapi/tables.json", file88, sizeof file88},
-    {"openapi/topics.json", file89, sizeof file89},
-    {"openapi/transactions.json", file90, sizeof file90},
+    {"console/topics/schemas.js", file65, sizeof file65},
+    {"console/ui/chart.js", file66, sizeof file66},
+    {"console/ui/dialog.js", file67, sizeof file67},
+    {"console/ui/form.js", file68, sizeof file68},
+    {"console/ui/highlight.js", file69, sizeof file69},
+    {"console/ui/icons.js", file70, sizeof file70},
+    {"console/ui/jump.js", file71, sizeof file71},
+    {"console/ui/login.js", file72, sizeof file72},
+    {"console/ui/parts.js", file73, sizeof file73},
+    {"console/ui/settings.js", file74, sizeof file74},
+    {"console/ui/shell.js", file75, sizeof file75},
+    {"console/ui/table.js", file76, sizeof file76},
+    {"console/ui/tabs.js", file77, sizeof file77},
+    {"console/ui/view.js", file78, sizeof file78},
+    {"openapi/access.json", file79, sizeof file79},
+    {"openapi/clients.json", file80, sizeof file80},
+    {"openapi/cluster.json", file81, sizeof file81},
+    {"openapi/groups.json", file82, sizeof file82},
+    {"openapi/keys.json", file83, sizeof file83},
+    {"openapi/moves.json", file84, sizeof file84},
+    {"openapi/proxy.json", file85, sizeof file85},
+    {"openapi/records.json", file86, sizeof file86},
+    {"openapi/session.json", file87, sizeof file87},
+    {"openapi/storage.json", file88, sizeof file88},
+    {"openapi/tables.json", file89, sizeof file89},
+    {"openapi/topics.json", file90, sizeof file90},
+    {"openapi/transactions.json", file91, sizeof file91},
 };

@@ -22,7 +22,8 @@ package final class ApiRouter: Sendable {
 
     private let broker: BrokerCore
     private let access: ApiTransport
-    private let version: String
+    private let connect: @Sendable (Caller) -> KafkaClient
+    private let lags: LagSampler = LagSampler()
     private let log: Log
     private let endpoints: EndpointTable
     private let memory: ApiMemory
@@ -54,9 +55,16 @@ package final class ApiRouter: Sendable {
         guard settings.roles.isBroker, settings.admin.services.contains(.api) else { return nil }
         self.broker = broker
         self.access = access
-        self.version = version
         self.log = log
-        endpoints = EndpointTable(Endpoint.all(version: version, revoke: revoke))
+        let connect: @Sendable (Caller) -> KafkaClient = {
+            CallerDialer(caller: $0, broker: broker, access: access, version: version).client()
+        }
+        self.connect = connect
+        lags.start(broker, connect: connect)
+        endpoints = EndpointTable(
+            Endpoint.all(
+                version: version, revoke: revoke, lags: lags, watch: ThrottleWatch(connect: connect)
+            ))
         workers = ApiWorkers(slots: slots)
         memory = ApiMemory(broker.memory)
         columns = ColumnsCache(broker.memory.openAccount("columns"))
@@ -71,7 +79,10 @@ package final class ApiRouter: Sendable {
     }
 
     /// Ends the calls, while the listener can still send their answers.
-    package func stop() { workers.stop() }
+    package func stop() {
+        lags.stop()
+        workers.stop()
+    }
 
     private func route(below prefix: String, login: HttpRoute.Login = .usual) -> HttpRoute {
         let isProxyRoute = !prefix.hasPrefix("/api")
@@ -106,9 +117,7 @@ package final class ApiRouter: Sendable {
     }
 
     private func client(of caller: Caller) -> ClientPool.Lease {
-        clients.lend(to: caller, now: .now()) {
-            CallerDialer(caller: caller, broker: broker, access: access, version: version).client()
-        }
+        clients.lend(to: caller, now: .now()) { connect(caller) }
     }
 
     /// Runs an endpoint on the listener's thread, to save a thread switch; returns nil if it would have to wait.
@@ -188,7 +197,9 @@ package final class ApiRouter: Sendable {
 }
 
 extension Endpoint {
-    static func all(version: String, revoke: @escaping ApiRouter.Revoke) -> [Endpoint] {
+    static func all(
+        version: String, revoke: @escaping ApiRouter.Revoke, lags: LagSampler, watch: ThrottleWatch
+    ) -> [Endpoint] {
         let description = Endpoint("GET", "/openapi.json") { _ in
             .json(try ApiDescription.document(version: version))
         }
@@ -196,7 +207,7 @@ extension Endpoint {
             + CreationCalls.endpoints
             + DefinitionCalls.endpoints
             + FileCalls.endpoints
-            + KeyCalls.endpoints + administration
+            + KeyCalls.endpoints + administration(lags, watch)
             + SessionCalls.endpoints(version: version, revoke: revoke) + [description]
     }
 }

@@ -17,7 +17,7 @@ import Testing
                 described.append("\(method.uppercased()) \(path) \(names.sorted())")
             }
         }
-        let served = Endpoint.all(version: "1", revoke: { _, _ in false }).map {
+        let served = Endpoint.unconnected.map {
             "\($0.name) \($0.query.sorted())"
         }
         #expect(Set(described).symmetricDifference(served).sorted() == [])

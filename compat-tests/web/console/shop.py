@@ -34,6 +34,7 @@ TOUR = [
     ("load", "topics", "Lines to skip", "Load a file"),
     ("keys", "topics/orders/keys", "current record"),
     ("query", "topics/orders/query", "Query with Flink"),
+    ("topic-schema", "topics/orders/schema", "Avro, version"),
     ("partitions", "topics/orders/partitions", "Partition 5"),
     ("delete-topic", "topics/orders/groups", "for good", "Delete topic"),
     ("settings", "topics/orders/settings", "4 weeks"),

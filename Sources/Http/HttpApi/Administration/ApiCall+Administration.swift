@@ -9,13 +9,14 @@ import Syscalls
 
 extension Endpoint {
     /// All calls that administer the cluster.
-    static var administration: [Endpoint] {
+    static func administration(_ lags: LagSampler, _ watch: ThrottleWatch) -> [Endpoint] {
         [
             ClusterCalls.endpoints, SettingCalls.endpoints, TopicCalls.endpoints,
             GroupCalls.endpoints,
             TransactionCalls.endpoints, UserCalls.endpoints, AclCalls.endpoints,
             QuotaCalls.endpoints,
-            MoveCalls.endpoints, StorageCalls.endpoints, HistoryCalls.endpoints,
+            MoveCalls.endpoints(watch: watch), StorageCalls.endpoints,
+            HistoryCalls.endpoints(lags: lags),
             ClientCalls.endpoints,
         ].flatMap { $0 }
     }

@@ -6,11 +6,40 @@ import KafkaClient
 import KafkaMessages
 import KafkaProtocol
 import Security
+import Syscalls
 
-/// The endpoint that returns the load of each broker during the last hour.
+/// The endpoints that return the load of each broker, and the lag of each group, during the last hour.
 enum HistoryCalls {
-    static var endpoints: [Endpoint] {
-        [Endpoint("GET", "/history", query: ["since"]) { .json(try history($0)) }]
+    static func endpoints(lags: LagSampler) -> [Endpoint] {
+        [
+            Endpoint("GET", "/history", query: ["since"]) { .json(try history($0)) },
+            Endpoint("GET", "/history/lags", query: ["group"]) {
+                .json(try self.lags($0, in: lags.history.withLock { $0 }))
+            },
+        ]
+    }
+
+    /// Only the groups that the caller may see with all their topics, because a sample is their sum.
+    private static func lags(_ call: ApiCall, in history: LagHistory) throws -> JSON {
+        let wanted: String? = try call.name("group")
+        var visible: Set<String> = []
+        let poll: BrokerPoll = try BrokerPoll(call.client, topics: [])
+        poll.visit { visible.formUnion(try call.client.groups(at: $0).map(\.id)) }
+        let shown: [(key: String, value: LagHistory.Series)] = history.groups.filter {
+            name, series in
+            name == wanted ?? name && visible.contains(name)
+                && series.topics.allSatisfy {
+                    call.request.permissions.shows(.describe, onTopic: $0)
+                }
+        }.sorted { $0.key < $1.key }
+        try call.hold(rows: shown.reduce(0) { $0 + 1 + $1.value.samples.count / 8 })
+        let rows: [JSON] = shown.map { name, series in
+            .object([
+                ("group", .string(name)), ("fallingBehind", .bool(series.isFallingBehind)),
+                ("samples", series.json),
+            ])
+        }
+        return poll.list("groups", rows).with([("intervalMs", .int(LagHistory.intervalMs))])
     }
 
     private static func history(_ call: ApiCall) throws -> JSON {

@@ -6,23 +6,21 @@ import KafkaProtocol
 
 /// Moves of partitions between brokers.
 ///
-/// No call waits for a move, so none removes a throttle at its end; each answer says if one remains.
+/// No call waits for a move, so a ``ThrottleWatch`` ends its throttle.
 enum MoveCalls {
-    static var endpoints: [Endpoint] {
+    static func endpoints(watch: ThrottleWatch) -> [Endpoint] {
         [
             Endpoint("GET", "/moves") { .json(try list($0)) },
             Endpoint("POST", "/moves/plan", pool: .scans, changes: false) { .json(try plan($0)) },
-            Endpoint("POST", "/moves") { .json(try start($0)) },
-            Endpoint("POST", "/moves/cancel") { .json(try cancel($0)) },
-            Endpoint("PUT", "/moves/throttle") { .json(try throttle($0)) },
+            Endpoint("POST", "/moves") { .json(try start($0, watch)) },
+            Endpoint("POST", "/moves/cancel") { .json(try cancel($0, watch)) },
+            Endpoint("PUT", "/moves/throttle") { .json(try throttle($0, watch)) },
             Endpoint("DELETE", "/moves/throttle") { .json(try removeThrottle($0)) },
         ]
     }
 
     static let throttleAdvice: String =
         "It slows down replicas that catch up. DELETE /api/v1/moves/throttle removes it."
-    private static let throttleStays: String =
-        "the throttle stays when the moves are done. \(throttleAdvice)"
 
     private static func list(_ call: ApiCall) throws -> JSON {
         let moves = try call.client.moves()
@@ -51,7 +49,7 @@ enum MoveCalls {
         try ApiError.failing(with: 409) { try MoveRequest(call: call).plan().json }
     }
 
-    private static func start(_ call: ApiCall) throws -> JSON {
+    private static func start(_ call: ApiCall, _ watch: ThrottleWatch) throws -> JSON {
         let body = try call.object("steps", "bytesPerSecond")
         let rate = try body["bytesPerSecond"].given?.integer(from: 1)
         let targets = try MoveRequest(call: call).targets(of: body["steps"])
@@ -60,35 +58,25 @@ enum MoveCalls {
         }
         // An empty reassignment checks the caller's permissions, so that a refused request leaves no throttle.
         _ = try call.client.reassign([:])
-        var brokers: Set<Int32> = []
-        var earlier: EarlierRates = EarlierRates()
-        do {
-            earlier = try MoveThrottle(client: call.client).earlierRates(for: targets)
-            brokers = try MoveThrottle(client: call.client).limit(targets, to: rate)
-            let outcomes = try call.client.reassign(targets)
-            let isStarted = outcomes.contains { $0.code == .none }
-            return result(
-                outcomes, "started",
-                warning: isStarted
-                    ? throttleStays(over: earlier) : release(targets, brokers, earlier, call))
-        } catch let error as ClientError {
-            guard let warning = release(targets, brokers, earlier, call) else { throw error }
-            throw ApiError(
-                error.isAnswer && !error.isRetriable ? 403 : 503, "\(error.message); \(warning)")
-        }
+        let outcomes: [PartitionOutcome] = try watch.throttle(targets, to: rate, for: call) {
+            try call.client.reassign(targets)
+        }.outcomes
+        return result(outcomes, "started", warning: nil)
     }
 
-    private static func cancel(_ call: ApiCall) throws -> JSON {
+    private static func cancel(_ call: ApiCall, _ watch: ThrottleWatch) throws -> JSON {
         let chosen = try call.object("topics")["topics"].given?.selections()
         var targets: [PartitionName: [Int32]?] = [:]
         for name in try chosen.map(call.partitions) ?? call.client.moves().map(\.name) {
             targets.updateValue(nil, forKey: name)
         }
         let outcomes = try call.client.reassign(targets)
-        return result(outcomes, "cancelled", warning: release(targets, [], EarlierRates(), call))
+        let warning: String? = release(targets, call)
+        watch.settle()
+        return result(outcomes, "cancelled", warning: warning)
     }
 
-    private static func throttle(_ call: ApiCall) throws -> JSON {
+    private static func throttle(_ call: ApiCall, _ watch: ThrottleWatch) throws -> JSON {
         let rate = try call.object("bytesPerSecond")["bytesPerSecond"].integer(from: 1)
         var targets: [PartitionName: [Int32]?] = [:]
         for move in try call.client.moves() { targets[move.name] = move.replicas }
@@ -96,12 +84,8 @@ enum MoveCalls {
             throw ApiError(
                 409, "no partition is moving", advice: "Give the rate when you start the moves.")
         }
-        let earlier: EarlierRates = try MoveThrottle(client: call.client).earlierRates(for: targets)
-        let brokers = try MoveThrottle(client: call.client).limit(targets, to: rate)
-        return .object([
-            ("brokers", JSON(ids: brokers.sorted())),
-            ("warning", .string(throttleStays(over: earlier))),
-        ])
+        let brokers: Set<Int32> = try watch.throttle(targets, to: rate, for: call) { [] }.brokers
+        return .object([("brokers", JSON(ids: brokers.sorted())), ("warning", .null)])
     }
 
     private static func removeThrottle(_ call: ApiCall) throws -> JSON {
@@ -113,19 +97,10 @@ enum MoveCalls {
         ])
     }
 
-    /// The warning about a throttle that outlives its call.
-    private static func throttleStays(over earlier: EarlierRates) -> String {
-        earlier.warning.map { "\($0); \(throttleStays)" } ?? throttleStays
-    }
-
     /// Removes the throttle of partitions that do not move, and says if it may remain.
-    private static func release(
-        _ targets: [PartitionName: [Int32]?], _ brokers: Set<Int32>, _ earlier: EarlierRates,
-        _ call: ApiCall
-    ) -> String? {
+    private static func release(_ targets: [PartitionName: [Int32]?], _ call: ApiCall) -> String? {
         do {
-            try MoveThrottle(client: call.client).release(
-                targets.keys, limited: brokers, restoring: earlier)
+            try MoveThrottle(client: call.client).release(targets.keys)
             return try warningOfFencedBrokers(call)
         } catch {
             return "a throttle may remain. \(throttleAdvice)"

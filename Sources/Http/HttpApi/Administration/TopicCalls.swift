@@ -13,7 +13,7 @@ enum TopicCalls {
         [
             Endpoint(
                 "GET", "/topics",
-                query: ["search", "internal", "sort", "descending", "offset", "limit"]
+                query: ["search", "internal", "sort", "descending", "offset", "limit", "activity"]
             ) { .json(try TopicPage($0).json($0)) },
             Endpoint("POST", "/topics") { .json(try create($0), status: 201) },
             Endpoint("GET", "/topics/{topic}") { .json(try describe($0)) },

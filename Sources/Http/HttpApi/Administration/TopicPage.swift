@@ -11,10 +11,10 @@ struct TopicPage {
         case topic, partitions, replicas, health, records, bytes, stored
     }
 
-    /// The settings that say what kind of topic it is.
+    /// The settings that say what kind of topic it is, and what it keeps.
     private static let settings: [String] = [
         "cleanup.policy", "diskless.enable", "remote.storage.enable", "strom.index", "strom.lake",
-        "strom.merge",
+        "strom.merge", "retention.ms", "retention.bytes",
     ]
     /// This one can be long, so a row only says whether it is set.
     private static let definition: String = "strom.table.definition"
@@ -89,7 +89,36 @@ struct TopicPage {
         }
     }
 
+    /// The members of each topic that tell who reads it, and when it was last written; they cost requests for all groups.
+    private func activity(_ call: ApiCall) throws -> [String: [(String, JSON)]] {
+        let names: Set<String> = Set(topics.map(\.name))
+        let groups: [GroupSummary] = GroupSummary.all(reading: nil, by: poll).filter {
+            !$0.topics.isDisjoint(with: names)
+        }
+        try call.hold(rows: groups.reduce(0) { $0 + $1.topics.flatMap(poll.partitions).count })
+        var readers: [String: [(group: String, unread: Int64?)]] = [:]
+        for (group, lags) in zip(groups, try GroupSummary.lags(of: groups, by: poll)) {
+            for (topic, own) in Dictionary(grouping: lags, by: \.topic) {
+                readers[topic, default: []].append((group.listing.id, GroupProgress(own).unread))
+            }
+        }
+        let writes: [PartitionName: FoundOffset] = poll.offsets(
+            .newest, of: topics.flatMap(\.partitions))
+        return topics.reduce(into: [:]) { all, topic in
+            let own: [(group: String, unread: Int64?)] = readers[topic.name] ?? []
+            let times: [Int64] = topic.partitions.compactMap { writes[$0]?.timestamp }
+            let lags: [Int64] = own.compactMap(\.unread)
+            all[topic.name] = [
+                ("groups", JSON(names: own.map(\.group))),
+                ("unread", JSON(known: lags.count == own.count ? lags.max() : nil)),
+                ("lastWriteMs", JSON(known: times.filter { $0 >= 0 }.max())),
+            ]
+        }
+    }
+
     func json(_ call: ApiCall) throws -> JSON {
+        let activity: [String: [(String, JSON)]] =
+            try call.query.flag("activity") ? activity(call) : [:]
         let settings = try poll.client.configs(
             Self.settings + [Self.definition],
             ofTopics: topics.map(\.name).filter(call.showsSettings))
@@ -106,7 +135,7 @@ struct TopicPage {
                 ("storedBytes", JSON(known: topic.byteCount(in: storedSizes))),
                 ("defined", .bool(definition?.isEmpty == false)),
                 ("configs", configs.map(JSON.object) ?? .null),
-            ])
+            ]).with(activity[topic.name] ?? [])
         }
         return poll.list("topics", rows).with([("total", JSON(total))])
     }

@@ -29,12 +29,11 @@ package struct ApiTransport: Sendable {
     /// With ACLs, a key audit reads as the first of `super.users`, or else as the last reader of the topic's rows.
     package func serveKeyAudits(of broker: BrokerCore, version: String) {
         broker.service(KeyedTopics.self)?.watch.connect { broker, reader in
-            let users: Set<ExactName>? = broker.configuration.authorization?.superUsers
-            let own: Principal? =
-                users == nil ? .anonymous : users?.map(\.wrappedValue).min().flatMap(Principal.init)
-            let caller: Caller = Caller(
-                principal: own ?? reader?.principal ?? .anonymous,
-                address: (own == nil ? reader?.address : nil) ?? .loopback4)
+            let caller: Caller =
+                Caller(ownOf: broker)
+                ?? Caller(
+                    principal: reader?.principal ?? .anonymous,
+                    address: reader?.address ?? .loopback4)
             let client: KafkaClient = CallerDialer(
                 caller: caller, broker: broker, access: self, version: version
             ).client()

@@ -21,6 +21,17 @@ struct Caller: Equatable {
     }
 }
 
+extension Caller {
+    /// The caller for a broker's own work, which is the first of `super.users`; nil if ACLs apply and there is none.
+    init?(ownOf broker: BrokerCore) {
+        let users: Set<ExactName>? = broker.configuration.authorization?.superUsers
+        let own: Principal? =
+            users == nil ? .anonymous : users?.map(\.wrappedValue).min().flatMap(Principal.init)
+        guard let own else { return nil }
+        self.init(principal: own, address: .loopback4)
+    }
+}
+
 /// Makes connections that have the caller's principal and address.
 ///
 /// The local broker is reached through a socket pair. At other nodes this broker logs in as itself, and then names the

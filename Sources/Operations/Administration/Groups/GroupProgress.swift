@@ -28,7 +28,8 @@ package struct GroupProgress {
         return Verdict.allCases.first(where: verdicts.contains) ?? .unknown
     }
 
-    private var unread: Int64? { lags.isEmpty ? nil : lags.map(\.backlog?.unread).total }
+    /// The records left to read; nil if that is not known.
+    package var unread: Int64? { lags.isEmpty ? nil : lags.map(\.backlog?.unread).total }
     private var isExact: Bool { unread != nil && lags.allSatisfy { $0.backlog?.isExact == true } }
 
     /// Such as `behind; 12 records to read`.

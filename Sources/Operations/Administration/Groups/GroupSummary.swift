@@ -63,6 +63,13 @@ package struct GroupSummary {
     package static func json(of groups: [GroupSummary], by poll: BrokerPoll) throws(ClientError)
         -> [JSON]
     {
+        zip(groups, try lags(of: groups, by: poll)).map { $0.json(with: $1) }
+    }
+
+    /// The lag of each group in each partition of its topics; `poll` must know their leaders.
+    package static func lags(of groups: [GroupSummary], by poll: BrokerPoll) throws(ClientError)
+        -> [[PartitionLag]]
+    {
         let ranges = try poll.ranges(of: Set(groups.flatMap(\.topics)).flatMap(poll.partitions))
         let lags: [[PartitionLag]] = groups.map { group in
             let committed = Dictionary((group.offsets ?? []).map { ($0.place, $0) }) { $1 }
@@ -70,7 +77,7 @@ package struct GroupSummary {
                 PartitionLag(of: $0, committed[$0], in: ranges[$0])
             }
         }
-        return zip(groups, poll.counting(lags)).map { $0.json(with: $1) }
+        return poll.counting(lags)
     }
 
     /// Its lag is null if it has no offsets or the end of a partition is unknown.

@@ -1,9 +1,14 @@
 /// The rates that brokers have before a throttle replaces them.
-package struct EarlierRates {
+package struct EarlierRates: Sendable {
     /// The values by broker, and by the name of the setting.
     var values: [Int32: [String: String]] = [:]
 
     package init() {}
+
+    /// Adds the rates of further brokers; those of the `throttled` ones are not their earlier rates.
+    package mutating func add(_ other: EarlierRates, except throttled: Set<Int32>) {
+        values.merge(other.values.filter { !throttled.contains($0.key) }) { first, _ in first }
+    }
 
     /// The rates in words that can be typed again; nil if there are none.
     package var text: String? {

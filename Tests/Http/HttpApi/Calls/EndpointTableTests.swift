@@ -5,7 +5,7 @@ import Testing
 @testable import HttpApi
 
 @Suite struct EndpointTableTests {
-    private let all = Endpoint.all(version: "1", revoke: { _, _ in false })
+    private let all = Endpoint.unconnected
 
     /// Routes a line such as `GET /path a b`, whose further words are the names in the query.
     private func route(_ line: String, isReadOnly: Bool = false) -> String {

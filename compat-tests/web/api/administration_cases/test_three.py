@@ -100,7 +100,7 @@ def test_plans_are_carried_out_and_leaders_elected(cluster):
     until(lambda: column(api.get("/topics/spread")["partitions"], "leader") == [1] * 6, "the preferred leader")
 
 
-def test_no_throttle_remains_silently(cluster):
+def test_a_throttle_ends_with_its_moves_and_gives_the_earlier_rate_back(cluster):
     api, carol = admin(cluster), Api(cluster.node(1), "carol:carol")
     create(api, "large", replicas=1)
     fill(api, "large", 30, size=900000, client=CLIENT)
@@ -114,15 +114,19 @@ def test_no_throttle_remains_silently(cluster):
     allow(api, "carol", "ALL TOPIC large", "ALTER_CONFIGS CLUSTER kafka-cluster")
     carol.post("/moves", slowly, status=403)
     assert is_free()
-    assert "throttle stays" in api.post("/moves", slowly)["warning"]
+    assert api.post("/moves", slowly)["warning"] is None
     (moving,) = api.get("/moves")["moves"]
     assert moving["bytesCopied"] < 27000000 < moving["bytesToCopy"]
     api.post("/moves/plan", {"goal": "rebalance"}, status=409)
     assert includes(api.post("/moves/cancel", {}), {"partitions": [{"result": "cancelled"}], "warning": None})
     until(is_free, "cancelling removes the throttle")
+    api.patch(f"/brokers/{home}/configs", {"configs": {"leader.replication.throttled.rate": "777"}})
+    until(lambda: column(api.get("/moves")["throttles"], "bytesPerSecond") == [777], "the operator's rate")
     api.post("/moves", slowly)
     api.put("/moves/throttle", {"bytesPerSecond": 2**63 - 1})
-    until(lambda: "still has a throttle" in api.get("/moves")["warning"], "the move ends", 90)
+    until(lambda: api.get("/topics/large")["configs"] == {}, "the move ends", 90)
+    until(lambda: column(api.get("/moves")["throttles"], "bytesPerSecond") == [777], "only that rate is left")
+    assert "still has a throttle" in api.get("/moves")["warning"]
     assert "throttle" in column(api.get("/cluster")["suggestions"], "kind")
     api.delete("/moves/throttle")
     until(is_free, "the throttle is removed")

@@ -37,9 +37,9 @@ function remove(view, acl) {
     });
 }
 
-/** @param {View} view */
-export async function acls(view) {
-    const all = await ifEnforced(view.get("acls"));
+/** All ACLs, or those that apply to a topic. @param {View} view @param {string} [topic] */
+export async function acls(view, topic) {
+    const all = await ifEnforced(view.get("acls", [], { resource_type: topic ? "TOPIC" : undefined, name: topic }));
     return () =>
         table(view, "ACLs", all ?? [], [
             {

@@ -5,7 +5,7 @@ import { sparkline } from "../ui/chart.js";
 import { badge, empty, incomplete, link } from "../ui/parts.js";
 import { table } from "../ui/table.js";
 import { lagOf, trouble } from "./progress.js";
-import { note, samplesOf, trendOf } from "./trend.js";
+import { loadPast, note, samplesOf, trendOf } from "./trend.js";
 
 /** @param {{state: string}} group */
 export const stateOf = ({ state }) =>
@@ -13,7 +13,7 @@ export const stateOf = ({ state }) =>
 
 /** All groups, or the readers of a topic. @param {View} view @param {string} [topic] */
 export async function groupsTable(view, topic) {
-    const { groups, unreachable } = await view.get("groups", [], { topic });
+    const [{ groups, unreachable }] = await Promise.all([view.get("groups", [], { topic }), !topic && loadPast(view)]);
     note(groups, topic);
     /** @param {Api.GroupSummary} summary */
     function trend({ group }) {

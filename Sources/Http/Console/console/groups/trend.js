@@ -1,4 +1,5 @@
-// The lags that this tab has seen. The broker keeps no history of them.
+// The lags that this tab has seen, after those that the broker has sampled before.
+/** @import {View} from "../ui/view.js" */
 import { duration, rounded, sum } from "../lib/format.js";
 import { recall, remember } from "../lib/storage.js";
 
@@ -7,13 +8,28 @@ const MOST_SAMPLES = 120, KEPT_MS = 3600_000, TREND_MS = 60_000;
 /** @type {Map<string, [number, number][]>} */
 const lags = new Map(recall("sessionStorage", "lags"));
 
-/** @param {string} group @returns {[number, number][]} */
-export const samplesOf = (group, topic = "") => lags.get(`${topic}/${group}`) ?? [];
+/** @type {Map<string, number[][]>} */
+const past = new Map();
+
+/** Returns the groups with a past. Pages are drawn without one if that fails. @param {View} view @param {string} [group] */
+export async function loadPast(view, group) {
+    const { groups } = await view.get("history/lags", [], { group }).catch(() => ({ groups: [] }));
+    for (const { group, samples } of groups) past.set(`/${group}`, samples);
+    return groups;
+}
+
+/** The broker keeps no past for a single topic. @param {string} group @returns {[number, number][]} */
+export function samplesOf(group, topic = "") {
+    const key = `${topic}/${group}`, own = lags.get(key) ?? [];
+    /** @type {[number, number][]} */
+    const sampled = (past.get(key) ?? []).map(([time, lag]) => [time, lag]);
+    return [...sampled, ...own].sort(([one], [other]) => one - other);
+}
 
 /** @param {{group: string, unread: number?}[]} groups */
 export function note(groups, topic = "") {
     for (const { group, unread: lag } of groups) {
-        const now = Date.now(), kept = samplesOf(group, topic).filter(([time]) => time > now - KEPT_MS);
+        const now = Date.now(), kept = (lags.get(`${topic}/${group}`) ?? []).filter(([time]) => time > now - KEPT_MS);
         if (lag !== null) lags.set(`${topic}/${group}`, [...kept.slice(1 - MOST_SAMPLES), [now, lag]]);
     }
     remember("sessionStorage", "lags", [...lags]);

@@ -3,7 +3,7 @@ import { remove, reset } from "../groups/changes.js";
 import { stateOf } from "../groups/list.js";
 import { lagOf, trouble, warnings } from "../groups/progress.js";
 import { loadQueue, queueParts } from "../groups/queue.js";
-import { note, samplesOf, trendOf } from "../groups/trend.js";
+import { loadPast, note, samplesOf, trendOf } from "../groups/trend.js";
 import { path } from "../lib/api.js";
 import { h } from "../lib/dom.js";
 import { count, duration, moment, plural, rounded, sentence, UNKNOWN } from "../lib/format.js";
@@ -47,7 +47,7 @@ function render(view, group) {
             Members: group.members.length,
             Coordinator: `Node ${group.coordinator}`,
         }),
-        chart("Lag, as this tab has seen it", { Records: samples }, rounded),
+        chart("Lag in the last hour", { Records: samples }, rounded),
         table(view, "offsets", partitions, [
             { title: "Topic", value: (p) => p.topic, cell: (p) => link("topics", p.topic) },
             { title: "Partition", value: (p) => p.partition, format: String },
@@ -102,7 +102,7 @@ function render(view, group) {
 /** @param {View} view @param {string} name */
 export function show(view, name) {
     async function load() {
-        const group = await view.get("groups/{group}", [name]);
+        const [group] = await Promise.all([view.get("groups/{group}", [name]), loadPast(view, name)]);
         note([group]);
         return { group, queue: group.type === "share" && await loadQueue(view, name) };
     }

@@ -2,11 +2,14 @@
 /** @import {View} from "../ui/view.js" */
 import { History } from "../cluster/history.js";
 import { hiddenTopicsWarning, nodesTable, remedy } from "../cluster/nodes.js";
+import { loadPast, samplesOf } from "../groups/trend.js";
 import { optional } from "../lib/api.js";
 import { h } from "../lib/dom.js";
 import { bytes, count, plural, sentence, sum } from "../lib/format.js";
 import { session } from "../lib/session.js";
-import { card, dim, empty, facts, heading, notice, stack } from "../ui/parts.js";
+import { sparkline } from "../ui/chart.js";
+import { card, dim, empty, facts, heading, link, notice, stack } from "../ui/parts.js";
+import { grid } from "../ui/table.js";
 
 /** @param {Api.ClusterStatus} status */
 function verdict({ nodes, problems, suggestions, topics, hiddenTopics }) {
@@ -43,13 +46,29 @@ function figures(status, brokers) {
     });
 }
 
+/** @param {Api.GroupHistory[]} groups */
+function fallingBehind(groups) {
+    /** @param {Api.GroupHistory} group */
+    const lag = ({ samples }) => samples.at(-1)?.[1] ?? 0;
+    const behind = groups.filter((group) => group.fallingBehind).sort((one, other) => lag(other) - lag(one));
+    return behind.length > 0 && card(
+        `${plural(behind.length, "group")} falling behind`,
+        null,
+        grid("behind", behind.slice(0, 10), [
+            { title: "Group", cell: (g) => link("groups", g.group) },
+            { title: "Lag", value: lag, format: count },
+            { title: "Last hour", cell: (g) => sparkline(samplesOf(g.group), "warn") },
+        ]),
+    );
+}
+
 /** @param {View} view */
 export function show(view) {
     const history = new History(view);
     // Sizes and charts may fail with a node, and must not hide the reason.
     const load = () =>
-        Promise.all([optional(view.get("cluster")), view.get("brokers").catch(() => []), history.load()]);
-    return view.show(load, ([status, brokers]) => {
+        Promise.all([optional(view.get("cluster")), view.get("brokers").catch(() => []), loadPast(view), history.load()]);
+    return view.show(load, ([status, brokers, groups]) => {
         const head = heading("Overview", {
             actions: h("small.minor", {}, `${session.bootstrap} · cluster ${session.cluster}`),
         });
@@ -61,7 +80,7 @@ export function show(view) {
                 h("a", { href: "#/topics" }, "your topics"),
                 ".",
             );
-            return [head, notice("info", "You may not see the health of the cluster", more)];
+            return [head, notice("info", "You may not see the health of the cluster", more), fallingBehind(groups)];
         }
         const hints = status.suggestions.map((p) => h("div.stack.tight", {}, sentence(p.problem), remedy(p)));
         const details = [history.charts(), nodesTable(view, status, brokers)];
@@ -69,6 +88,7 @@ export function show(view) {
             head,
             stack([verdict(status), status.hiddenTopics && hiddenTopicsWarning()]),
             figures(status, brokers),
+            fallingBehind(groups),
             status.problems.length ? details.reverse() : details,
             hints.length > 0 && card(plural(hints.length, "suggestion"), null, stack(hints)),
         ];

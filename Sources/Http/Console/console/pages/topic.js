@@ -1,4 +1,5 @@
 /** @import {View} from "../ui/view.js" */
+import { acls } from "../access/acls.js";
 import { groupsTable } from "../groups/list.js";
 import { path } from "../lib/api.js";
 import { h } from "../lib/dom.js";
@@ -11,6 +12,7 @@ import { showRows } from "../rows/tab.js";
 import { remove } from "../topics/changes.js";
 import { health, partitionsTable, traits } from "../topics/partitions.js";
 import { readers } from "../topics/readers.js";
+import { schemas } from "../topics/schemas.js";
 import { action, button, facts, heading, notice, since } from "../ui/parts.js";
 import { settingsTable } from "../ui/settings.js";
 import { showTabs } from "../ui/tabs.js";
@@ -84,6 +86,8 @@ export function show(view, name, tab = "records") {
         Keys: () => (keys ??= lookUp(view, name, () => topic.configs?.["strom.index"]))(),
         Partitions: () => () => partitionsTable(view, topic),
         Groups: () => groupsTable(view, name),
+        Schema: () => schemas(view, name),
+        Permissions: () => acls(view, name),
         Query: () => () => readers(name, !!topic.configs?.["strom.lake"]),
         async Settings() {
             const settings = await view.get("topics/{topic}/configs", [name]);

@@ -1,0 +1,88 @@
+import Administration
+import ClusterBroker
+import KafkaClient
+import Scheduling
+import Syscalls
+
+/// Ends the throttles that calls have set when their moves are over, and gives the brokers their earlier rates back.
+///
+/// It does what a command with `--throttle` does while it waits. As after an interrupted command, the throttle stays if
+/// this broker stops first, and the status then names it.
+final class ThrottleWatch: Sendable {
+    private struct Watched {
+        var partitions: Set<PartitionName> = []
+        var brokers: Set<Int32> = []
+        var earlier: EarlierRates = EarlierRates()
+        /// The last caller, whose permissions the release needs.
+        var caller: Caller
+    }
+
+    /// It is held during requests, so that no release comes between a new throttle and the start of its moves.
+    private let watched: Lock<Watched?> = Lock(nil)
+    private let connect: @Sendable (Caller) -> KafkaClient
+
+    private static let intervalMs: Int = 500
+
+    init(connect: @escaping @Sendable (Caller) -> KafkaClient) {
+        self.connect = connect
+    }
+
+    /// Throttles moves, runs `start`, and watches the moves whatever that does.
+    ///
+    /// - Returns: the throttled brokers, and what `start` has returned.
+    func throttle(
+        _ targets: [PartitionName: [Int32]?], to rate: Int64, for call: ApiCall,
+        start: () throws -> [PartitionOutcome]
+    ) throws -> (brokers: Set<Int32>, outcomes: [PartitionOutcome]) {
+        let caller: Caller = .init(principal: call.request.principal, address: call.request.address)
+        return try watched.withLock { watched in
+            let throttle: MoveThrottle = MoveThrottle(client: call.client)
+            settle(&watched)
+            var next: Watched = watched ?? Watched(caller: caller)
+            next.earlier.add(try throttle.earlierRates(for: targets), except: next.brokers)
+            if watched == nil {
+                try ThreadGroup.startDetached(name: "strom-throttle") { [self] in run() }
+            }
+            defer { watched = next }
+            next.partitions.formUnion(targets.keys)
+            let brokers: Set<Int32> = try throttle.limit(targets, to: rate)
+            next.brokers.formUnion(brokers)
+            next.caller = caller
+            return (brokers, try start())
+        }
+    }
+
+    /// Ends the throttle now if its moves are over, and returns whether some are still watched.
+    @discardableResult
+    func settle() -> Bool {
+        watched.withLock { watched in
+            settle(&watched)
+            return watched != nil
+        }
+    }
+
+    private func run() {
+        repeat { Thread.sleep(milliseconds: Self.intervalMs) } while settle()
+    }
+
+    private func settle(_ watched: inout Watched?) {
+        if let current = watched, isOver(current) { watched = nil }
+    }
+
+    /// Releases the throttle unless a partition still moves; a refusal ends the watch too.
+    private func isOver(_ watched: Watched) -> Bool {
+        let client: KafkaClient = connect(watched.caller)
+        do {
+            guard watched.partitions.isDisjoint(with: try client.moves().map(\.name)) else {
+                return false
+            }
+            try MoveThrottle(client: client).release(
+                watched.partitions, limited: watched.brokers, restoring: watched.earlier)
+            return true
+        } catch let error as ClientError {
+            return error.isAnswer && !error.isRetriable
+        } catch {
+            return true
+        }
+    }
+}
