@@ -129,7 +129,7 @@ extension Draft {
             isStage ? topic.name.split(separator: TopicSettings.replacementInfix).first : nil
         try policy.check(
             new: table.map(String.init) ?? topic.name, partitions: partitions.count,
-            replicas: definition.isDiskless ? nil : partitions.factor, rules.resolve(overrides))
+            replicas: backing == .replicas ? partitions.factor : nil, rules.resolve(overrides))
         let isMerged: Bool = definition.isMerged
         let input: String = topic.name + MergeInput.suffix
         if isMerged { try checkName(ofInput: input) }

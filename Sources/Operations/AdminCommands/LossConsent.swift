@@ -52,7 +52,7 @@ extension LossSurvey.Change {
     /// False where the name of the command says all, so that a script need not wait for the counts.
     fileprivate var hasSideEffects: Bool {
         switch self {
-        case .deleteTopic, .deleteRecords, .deleteGroup: false
+        case .removeReplicas, .deleteTopic, .deleteRecords, .deleteGroup: false
         case .configure, .addPartitions, .deleteUser, .removeAcl: true
         }
     }

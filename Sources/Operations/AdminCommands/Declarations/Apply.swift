@@ -3,6 +3,7 @@ internal import ArgumentParser
 import Commands
 internal import Encoding
 import KafkaClient
+import SchemaClient
 import Security
 import Syscalls
 
@@ -20,7 +21,7 @@ struct Apply: ParsableCommand {
             topics that a file excludes, or those of a stream application whose group exists.
 
             The exit code is 2 if something is left that only another command can do, such
-            as adding a user with a password.
+            as copying a mirror's topic.
 
             EXAMPLES
               strom apply cluster.yaml --dry-run
@@ -32,6 +33,9 @@ struct Apply: ParsableCommand {
 
     @Flag(help: "Remove what only the cluster has, in the scope and the sections of the file.")
     var prune: Bool = false
+
+    @Flag(help: "Also give the users that exist the passwords that the file names.")
+    var setPasswords: Bool = false
 
     @OptionGroup var consent: LossConsent
 
@@ -47,7 +51,9 @@ struct Apply: ParsableCommand {
         let client: KafkaClient = try options.client()
         let plan: [Difference] = try declarations.flatMap {
             try Comparison(
-                client: client, file: $0, findsExtras: prune || $0.scope != nil, deletes: prune
+                client: client, file: $0, findsExtras: prune || $0.scope != nil, deletes: prune,
+                services: HttpServices(option: files.registry, options: options),
+                setsPasswords: setPasswords
             ).differences()
         }
         let steps: [Step] = plan.flatMap(\.steps)
@@ -94,7 +100,8 @@ struct Apply: ParsableCommand {
             }
         }
         try StepSender(client: client, onlyValidates: true).send(steps) { step, error in
-            refusals.append(step.source?.failure(error.message) ?? Failure(error))
+            let failure: Failure = Self.failure(error)
+            refusals.append(step.source?.failure(failure.sentence) ?? failure)
         }
         guard !refusals.isEmpty else { return }
         for failure in refusals.prefix(Self.maxRefusals) {
@@ -103,6 +110,11 @@ struct Apply: ParsableCommand {
         throw Failure(
             "nothing was changed, because the cluster refuses \(Count.of(refusals.count, "change"))"
         )
+    }
+
+    private static func failure(_ error: any Error) -> Failure {
+        (error as? ClientError).map(Failure.init) ?? (error as? RegistryError).map(Failure.init)
+            ?? error as? Failure ?? Failure("\(error)")
     }
 
     private func confirm(_ plan: [Difference]) throws {
@@ -116,9 +128,9 @@ struct Apply: ParsableCommand {
     private func make(_ steps: [Step], by client: KafkaClient) throws {
         do {
             try StepSender(client: client, onlyValidates: false).send(steps)
-        } catch let error as ClientError {
+        } catch {
             throw Failure(
-                error.message,
+                Self.failure(error).sentence,
                 advice: "A part of the plan may be applied. The same command goes on with the rest."
             )
         }

@@ -7,6 +7,7 @@ import KafkaMessages
 import KafkaProtocol
 import Security
 import Syscalls
+import TableWriting
 
 /// Finds the differences between a cluster and a file, with a few requests however large both are.
 struct Comparison {
@@ -16,13 +17,24 @@ struct Comparison {
     let findsExtras: Bool
     /// Whether such topics and users are, whose deletion a file cannot undo.
     let deletes: Bool
+    let services: HttpServices
+    /// Whether users that exist get their declared passwords again; brokers cannot tell whether those differ.
+    var setsPasswords: Bool = false
 
     /// The differences, each with what its steps would destroy or open.
     func differences() throws -> [Difference] {
         var all: [Difference] = try file.topics.map(compare(topics:)) ?? []
         all += try file.acls.map(compare(acls:)) ?? []
         all += try file.quotas.map(compare(quotas:)) ?? []
-        all += try file.users.map { try compare(users: $0.map(\.name)) } ?? []
+        all += try file.users.map(compare(users:)) ?? []
+        all += try file.groups.map(compare(groups:)) ?? []
+        all += try (file.brokers ?? []).compactMap {
+            $0.difference(
+                from: try client.configs(of: .allBrokers), resets: findsExtras, by: client)
+        }
+        if let schemas = file.schemas, !schemas.isEmpty {
+            all += try DeclaredSchema.differences(of: schemas, in: services.registry())
+        }
         let changes: [(index: Int, change: LossSurvey.Change)] = all.indices.flatMap { index in
             all[index].steps.compactMap(\.change).map { (index, $0) }
         }
@@ -89,24 +101,28 @@ struct Comparison {
 
     private func creation(of topic: DeclaredTopic) -> Difference {
         switch topic.kind {
-        case .table?:
+        case .table? where topic.table == nil:
             return manual(
                 topic,
-                "the table does not exist, and the file has no columns; `\(commandLine("table load", topic.name)) FILE`, Python or an engine creates it"
+                "the table does not exist, and the file has no columns; add them, or run `\(commandLine("table load", topic.name)) FILE`"
             )
         case .mirror?:
             return manual(
                 topic, "the copy does not exist; `strom mirror --from HOST:PORT` creates it")
-        case nil:
+        case .table?, nil:
             let details: [String?] = [
                 topic.partitions.map { "partitions: \($0)" },
                 topic.replicas.map { "replicas: \($0)" },
+                topic.table.map { "columns: \($0.columns.map(\.name).joined(separator: ", "))" },
             ]
             return Difference(
                 action: .add, type: "topic", name: topic.name,
                 details: details.compactMap { $0 }
                     + topic.configs.sorted { $0.key < $1.key }.map { "\($0): \($1)" },
-                steps: [Step(.create(topic), for: topic.source)])
+                steps: [
+                    topic.table?.creation(of: topic, by: services.tables)
+                        ?? Step(.create(topic), for: topic.source)
+                ])
         }
     }
 
@@ -129,18 +145,19 @@ struct Comparison {
                 ))
         }
         if let (old, new) = present.otherReplicas(topic) {
-            others.append(
-                manual(
-                    topic,
-                    "it has \(Count.of(Int(old), "replica")); `\(commandLine("topic reassign", topic.name, options: " --replicas \(new)"))` changes that"
-                ))
+            difference.details.append("replicas: \(old) -> \(new)")
+            difference.steps.append(
+                Step(.replicate(topic.name, from: old, to: new), for: topic.source))
         }
         if topic.kind == .table, !present.definition.isCreatedTable {
             others.append(
                 manual(
                     topic,
-                    "it is a plain topic, and no table; delete it and load the table, or take kind out of the file"
+                    "it is a plain topic, and no table; delete it and load the table, or take kind and columns out of the file"
                 ))
+        } else if let table = topic.table {
+            others += try table.differences(
+                of: topic, findsExtras: findsExtras, by: services.tables)
         }
         let reset: [String] =
             present.own.keys.filter {
@@ -159,113 +176,17 @@ struct Comparison {
         return (difference.steps.isEmpty ? [] : [difference]) + others
     }
 
-    private func compare(acls: [(acl: Acl, source: DocumentValue?)]) throws -> [Difference] {
-        var present: Set<Acl> = []
-        do throws(ClientError) {
-            present = Set(try client.acls(matching: AclFilter()))
-        } catch {
-            guard acls.isEmpty, case .refused(.securityDisabled, _, _) = error else { throw error }
-        }
-        let extras: [Acl] =
-            findsExtras
-            ? present.subtracting(acls.map(\.acl)).filter { file.owns(.acl($0)) }.inOrder : []
-        // Nodes that are no super users stop without their ACLs, and nobody could add them again.
-        func nodes(in acls: [Acl]) -> Set<String> {
-            Set(
-                acls.filter {
-                    $0.pattern.type == .cluster && $0.permission == .allow
-                        && [.clusterAction, .all].contains($0.operation)
-                }.map(\.principal))
-        }
-        let endangered: Set<String> = nodes(in: extras).subtracting(nodes(in: acls.map(\.acl)))
-        func reason(toKeep acl: Acl) -> String? {
-            guard acl.permission == .allow else { return nil }
-            if endangered.contains(acl.principal) {
-                return "nodes may log in as \(acl.principal), which has CLUSTER_ACTION"
-            }
-            let isOwn: Bool =
-                acl.principal == client.principal
-                || acl.letsChangeAcls && client.mayBe(acl.principal)
-            return isOwn ? "this command may depend on it" : nil
-        }
-        return acls.filter { !present.contains($0.acl) }.map {
-            Difference(
-                action: .add, type: "acl", name: "\($0)", steps: [Step(.addAcl($0), for: $1)])
-        }
-            + extras.map { acl in
-                guard let reason = reason(toKeep: acl) else {
-                    return Difference(
-                        action: .remove, type: "acl", name: "\(acl)", steps: [Step(.removeAcl(acl))]
-                    )
-                }
-                return Difference(
-                    action: .manual, type: "acl", name: "\(acl)",
-                    details: [
-                        "\(reason); add the ACL to the file, or delete it with strom acl delete"
-                    ])
-            }
-    }
-
-    private func compare(quotas: [(quotas: EntityQuotas, source: DocumentValue?)]) throws
-        -> [Difference]
-    {
-        /// An IPv6 address has several spellings.
-        func key(_ quotas: EntityQuotas) -> Set<QuotaPart> {
-            Set(
-                quotas.entity.map { part in
-                    part.name.flatMap { part.kind == .ip ? IPAddress($0) : nil }.map {
-                        QuotaPart(.ip, "\($0)")
-                    } ?? part
-                })
-        }
-        var present: [Set<QuotaPart>: EntityQuotas] = Dictionary(
-            try client.quotas(of: []).filter { file.owns(.quota($0.entity)) }.map { (key($0), $0) }
-        ) { $1 }
-        func difference(_ wanted: EntityQuotas, _ old: [String: Double], _ source: DocumentValue?)
-            -> Difference?
-        {
-            let keys: [String] = Set(wanted.values.keys).union(findsExtras ? Array(old.keys) : [])
-                .filter { wanted.values[$0] != old[$0] }.sorted()
-            guard !keys.isEmpty else { return nil }
-            func text(_ value: Double?) -> String { value.map(QuotaList.number) ?? "(none)" }
-            return Difference(
-                action: old.isEmpty ? .add : wanted.values.isEmpty ? .remove : .change,
-                type: "quota",
-                name: wanted.entityName,
-                details: keys.map { "\($0): \(text(old[$0])) -> \(text(wanted.values[$0]))" },
-                steps: [
-                    Step(.limit(wanted.entity, keys.map { ($0, wanted.values[$0]) }), for: source)
-                ])
-        }
-        let declared: [Difference] = quotas.compactMap {
-            difference($0, present.removeValue(forKey: key($0))?.values ?? [:], $1)
-        }
-        return declared
-            + present.values.compactMap { difference(EntityQuotas($0.entity, [:]), $0.values, nil) }
-            .sorted { $0.name < $1.name }
-    }
-
-    private func compare(users: [String]) throws -> [Difference] {
-        let present: [UserPasswords] = try client.users()
-        let (wanted, known): (Set<String>, Set<String>) = (Set(users), Set(present.map(\.name)))
-        return users.filter { !known.contains($0) }.map {
-            Difference(
-                action: .manual, type: "user", name: $0,
-                details: [
-                    "the user does not exist, and the file has no password; `\(commandLine("user add", $0))` asks for one"
-                ])
-        }
-            + present.filter { deletes && !wanted.contains($0.name) && file.owns(.user($0.name)) }
-            .map {
-                $0.name == client.user
-                    ? Difference(
-                        action: .manual, type: "user", name: $0.name,
-                        details: [
-                            "this command is logged in as that user; add it to the file, or run the command as another"
-                        ])
-                    : Difference(
-                        action: .remove, type: "user", name: $0.name,
-                        steps: [Step(.deleteUser($0))])
+    private func compare(groups: [DeclaredSettings]) throws -> [Difference] {
+        let declared: Set<String> = Set(groups.map(\.group))
+        let extras: [String] = try (findsExtras ? DeclaredSettings.groupNames(by: client) : [])
+            .filter { !declared.contains($0) && file.owns(.group($0)) }.sorted()
+        let reports: [String: [SettingReport]] = try client.configs(ofGroups: extras + declared)
+        // A single request names the reason for a missing answer.
+        return try (groups + extras.filter { reports[$0] != nil }.map { .init(of: .group($0), []) })
+            .compactMap {
+                $0.difference(
+                    from: try reports[$0.group] ?? client.configs(of: $0.resource),
+                    resets: findsExtras, by: client)
             }
     }
 }

@@ -8,7 +8,9 @@ import Syscalls
 
 extension Declaration {
     /// Reads a file, and refuses with the line whatever it does not understand.
-    init(_ document: DocumentValue) throws {
+    ///
+    /// The paths in it begin at `folder`.
+    init(_ document: DocumentValue, in folder: String) throws {
         let sections: [String: DocumentValue] = try document.members(
             of: "the file", known: Section.allCases.map(\.rawValue) + ["scope", "exclude"])
         scope = try sections["scope"].map(Scope.init)
@@ -26,8 +28,15 @@ extension Declaration {
         quotas = try sections["quotas"]?.entries("quotas", { (try Self.quotas($0), $0) }) {
             $0.0.entityName
         }
-        users = try sections["users"]?.entries("users", { (try $0.name("a user"), $0) }) {
-            "user \($0.0)"
+        users = try sections["users"]?.entries("users", { try DeclaredUser($0, in: folder) }) {
+            "user \($0.name)"
+        }
+        groups = try sections["groups"]?.entries("groups", DeclaredSettings.init(group:)) {
+            "group \($0.group)"
+        }
+        brokers = try sections["brokers"].map { [try DeclaredSettings(brokers: $0)] }
+        schemas = try sections["schemas"]?.items("schemas").map {
+            try DeclaredSchema($0, in: folder)
         }
         // Two entries for the same ACL do not contradict each other.
         var seen: Set<Acl> = []
@@ -100,7 +109,10 @@ extension Declaration {
 extension DeclaredTopic {
     fileprivate init(_ item: DocumentValue) throws {
         let members: [String: DocumentValue] = try item.members(
-            of: "a topic", known: ["name", "partitions", "replicas", "configs", "kind"])
+            of: "a topic",
+            known: [
+                "name", "partitions", "replicas", "configs", "kind", "columns", "key", "format",
+            ])
         guard let name = try members["name"]?.text("name") else {
             throw item.failure("the topic has no name")
         }
@@ -114,89 +126,14 @@ extension DeclaredTopic {
             kind = Kind(rawValue: try value.text("kind"))
             guard kind != nil else { throw value.failure("kind must be table or mirror") }
         }
+        table = try DeclaredTable(members)
+        if table != nil, kind == nil { kind = .table }
         for (key, value) in try members["configs"]?.members(of: "configs", known: nil) ?? [:] {
             guard Self.isDeclarable(key) else {
                 throw value.failure(
                     "\(key) is set by Strom's own commands", advice: "Leave it out.")
             }
-            configs[key] = try value.setting(key)
-        }
-    }
-}
-
-extension DocumentValue {
-    /// Reads the items of a list, of which no two may have the same name.
-    fileprivate func entries<Entry>(
-        _ section: String, _ read: (DocumentValue) throws -> Entry, named name: (Entry) -> String
-    ) throws -> [Entry] {
-        var seen: Set<[UInt8]> = []
-        return try items(section).map { item in
-            let entry: Entry = try read(item)
-            guard seen.insert(Array(name(entry).utf8)).inserted else {
-                throw item.failure("\(name(entry)) is given twice")
-            }
-            return entry
-        }
-    }
-
-    var oneOrMore: [DocumentValue] {
-        if case .list(let items) = content { items } else { [self] }
-    }
-
-    func name(_ member: String) throws -> String {
-        let text: String = try text(member)
-        guard !text.isEmpty else { throw failure("\(member) is empty") }
-        return text
-    }
-
-    fileprivate func word<Word: CaseIterable>(
-        _ member: String, _ read: ((String) -> Word?)? = nil, spelled spelling: (Word) -> String
-    ) throws -> Word {
-        let text: String = try text(member)
-        guard
-            let word = read?(text)
-                ?? Word.allCases.first(where: { spelling($0) == text.uppercased() })
-        else {
-            throw failure(
-                "\(member) cannot be \(text)",
-                advice: "It can be \(Word.allCases.map(spelling).joined(separator: ", ")).")
-        }
-        return word
-    }
-
-    fileprivate func count<Number: FixedWidthInteger>(_ member: String) throws -> Number {
-        let text: String = try text(member)
-        guard let count = try number(text).flatMap({ Number($0) }), count > 0 else {
-            throw failure("\(member) must be a whole number from 1 on, and is \(text)")
-        }
-        return count
-    }
-
-    /// The digits of a whole number that may be written as `1_000`, `1e3` or `1000.0`; nil for any other text.
-    fileprivate func number(_ text: String) throws -> String? {
-        if text.utf8.count > 1, text.first == "0", Int64(text) != nil {
-            throw failure("\(text) is an octal number to some programs", advice: "Leave the 0 out.")
-        }
-        if let whole = Int64(text) { return "\(whole)" }
-        let digits: String = text.filter { $0 != "_" }
-        // Beyond this size a double has lost digits.
-        let exact: Int64? = Double(digits).flatMap { abs($0) < 0x1p53 ? Int64(exactly: $0) : nil }
-        return (Int64(digits) ?? exact).map { "\($0)" }
-    }
-
-    /// A setting's value as brokers read it.
-    fileprivate func setting(_ key: String) throws -> String {
-        let text: String = try oneOrMore.map { try $0.text(key) }.joined(separator: ",")
-        switch TopicSettings.row(key)?.kind {
-        case .boolean?:
-            let words: [String: String] = [
-                "yes": "true", "on": "true", "no": "false", "off": "false",
-            ]
-            return words[text.lowercased()] ?? text.lowercased()
-        case .int?, .short?, .long?:
-            if let number = try number(text) { return number }
-            return KeyValue(key: key, value: text).numberOfUnits.map { "\($0)" } ?? text
-        default: return text
+            configs[key] = try value.setting(key, of: TopicSettings.row(key))
         }
     }
 }

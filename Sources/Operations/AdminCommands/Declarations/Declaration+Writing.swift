@@ -10,13 +10,18 @@ extension Declaration {
     var jsonLines: [String] { Self.indented(json) }
 
     private var json: JSON {
-        let sections: [(Section, [JSON]?)] = [
-            (.topics, topics?.map(\.json)), (.acls, acls.map { Self.json($0.map(\.acl)) }),
-            (.quotas, quotas?.map { Self.json($0.quotas) }),
-            (.users, users?.map { .string($0.name) }),
+        let groupEntries: [JSON]? = groups?.map {
+            .object([("name", .string($0.group)), ("configs", $0.configs.json)])
+        }
+        let sections: [(Section, JSON?)] = [
+            (.topics, topics.map { .array($0.map(\.json)) }),
+            (.acls, acls.map { .array(Self.json($0.map(\.acl))) }),
+            (.quotas, quotas.map { .array($0.map { Self.json($0.quotas) }) }),
+            (.users, users.map { JSON(names: $0.map(\.name)) }),
+            (.groups, groupEntries.map(JSON.array)), (.brokers, brokers?.first?.configs.json),
+            (.schemas, schemas.map { .array($0.map(\.json)) }),
         ]
-        return .object(
-            sections.compactMap { section, items in items.map { (section.rawValue, .array($0)) } })
+        return .object(sections.compactMap { section, json in json.map { (section.rawValue, $0) } })
     }
 
     /// ACLs that differ only in their operation share an entry.
@@ -72,7 +77,7 @@ extension Declaration {
             if let items = value.items, items.isEmpty || name == "operation" {
                 return ["\(name): [\(items.map(scalar).joined(separator: ", "))]"]
             }
-            guard value.items != nil || value.members != nil else {
+            guard value.items != nil || value.members?.isEmpty == false else {
                 return ["\(name): \(scalar(value))"]
             }
             return ["\(name):"] + yaml(value).map { "  " + $0 }
@@ -93,18 +98,26 @@ extension Declaration {
 
 extension DeclaredTopic {
     fileprivate var json: JSON {
-        let values: [(String, JSON)] = configs.sorted { $0.key < $1.key }.map { key, text in
-            // Programs that read JSON would round a larger number.
-            if let number = Int64(text), number.magnitude < 1 << 53, "\(number)" == text {
-                return (key, .int(number))
-            }
-            return (key, Bool(text).map(JSON.bool) ?? .string(text))
-        }
         let members: [(String, JSON?)] = [
             ("name", .string(name)), ("kind", kind.map { .string($0.rawValue) }),
             ("partitions", partitions.map { JSON($0) }), ("replicas", replicas.map { JSON($0) }),
-            ("configs", values.isEmpty ? nil : .object(values)),
+            ("configs", configs.isEmpty ? nil : configs.json),
         ]
-        return .object(members.compactMap { name, value in value.map { (name, $0) } })
+        return .object(
+            members.compactMap { name, value in value.map { (name, $0) } } + (table?.members ?? []))
+    }
+}
+
+extension [String: String] {
+    /// Settings, with numbers and truth values in their types.
+    fileprivate var json: JSON {
+        .object(
+            sorted { $0.key < $1.key }.map { key, text in
+                // Programs that read JSON would round a larger number.
+                if let number = Int64(text), number.magnitude < 1 << 53, "\(number)" == text {
+                    return (key, .int(number))
+                }
+                return (key, Bool(text).map(JSON.bool) ?? .string(text))
+            })
     }
 }

@@ -9,13 +9,17 @@ import Security
 struct Declaration {
     /// The members of the file that list things.
     enum Section: String, CaseIterable {
-        case topics, acls, quotas, users
+        case topics, acls, quotas, users, groups, brokers, schemas
     }
 
     var topics: [DeclaredTopic]?
     var acls: [(acl: Acl, source: DocumentValue?)]?
     var quotas: [(quotas: EntityQuotas, source: DocumentValue?)]?
-    var users: [(name: String, source: DocumentValue?)]?
+    var users: [DeclaredUser]?
+    var groups: [DeclaredSettings]?
+    /// The settings for all brokers, from each file that has some.
+    var brokers: [DeclaredSettings]?
+    var schemas: [DeclaredSchema]?
     /// Without one, it owns all that the `otherScopes` do not.
     var scope: Scope?
     var otherScopes: [Scope] = []
@@ -33,7 +37,7 @@ struct Declaration {
 
 /// A topic in a ``Declaration``; a number that is nil is the brokers' default for a new topic, and any for an old one.
 struct DeclaredTopic {
-    /// The topics that only another command can create, since they are more than their settings.
+    /// The topics that are more than their settings.
     enum Kind: String {
         case table, mirror
     }
@@ -43,6 +47,8 @@ struct DeclaredTopic {
     var replicas: Int16?
     var configs: [String: String] = [:]
     var kind: Kind?
+    /// Nil unless the file has the columns of this table.
+    var table: DeclaredTable?
     /// Where the file has it.
     var source: DocumentValue?
 

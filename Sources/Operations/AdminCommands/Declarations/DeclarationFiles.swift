@@ -11,13 +11,13 @@ struct DeclarationFiles: ParsableArguments {
             "Files in YAML or JSON, or folders of them; - is standard input.", valueName: "file"))
     var files: [FilePath]
 
+    @OptionGroup var registry: RegistryOption
+
     /// Reads them, and refuses those that contradict each other or reach beyond their scope.
     ///
     /// The files without a scope become one declaration, which owns all that no other does.
     func read() throws -> [Declaration] {
-        let all: [Declaration] = try files.flatMap(Self.contents).map {
-            try Declaration(DocumentValue.read($0))
-        }
+        let all: [Declaration] = try Self.declarations(in: files.flatMap(Self.contents))
         let scopes: [Scope] = all.compactMap(\.scope)
         for (index, scope) in scopes.enumerated() {
             for other in scopes[..<index] {
@@ -37,6 +37,23 @@ struct DeclarationFiles: ParsableArguments {
             var spared: Declaration = declaration
             spared.excluded = all.flatMap(\.excluded)
             return spared
+        }
+    }
+
+    /// Reads the files, apart from those that another names as a schema.
+    private static func declarations(in paths: [FilePath]) throws -> [Declaration] {
+        func real(_ path: FilePath) -> String? {
+            try? FileSystem.realPath(String(decoding: path.bytes, as: UTF8.self))
+        }
+        let results: [Result<Declaration, any Error>] = paths.map { path in
+            let name: String = String(decoding: path.bytes, as: UTF8.self)
+            let folder: String = FileSystem.parent(of: FileSystem.absolutePath(name))
+            return Result { try Declaration(DocumentValue.read(path), in: folder) }
+        }
+        let schemas: Set<String> = Set(
+            results.flatMap { (try? $0.get())?.schemas ?? [] }.compactMap { $0.file.flatMap(real) })
+        return try zip(paths, results).filter { real($0.0).map(schemas.contains) != true }.map {
+            try $1.get()
         }
     }
 
@@ -73,11 +90,13 @@ extension Declaration {
         }
         topics = joined(topics, other.topics)
         quotas = joined(quotas, other.quotas)
-        // Two entries for the same ACL or user do not contradict each other.
+        users = joined(users, other.users)
+        groups = joined(groups, other.groups)
+        brokers = joined(brokers, other.brokers)
+        schemas = joined(schemas, other.schemas)
+        // Two entries for the same ACL do not contradict each other.
         let known: Set<Acl> = Set((acls ?? []).map(\.acl))
         acls = joined(acls, other.acls?.filter { !known.contains($0.acl) })
-        let names: Set<String> = Set((users ?? []).map(\.name))
-        users = joined(users, other.users?.filter { !names.contains($0.name) })
     }
 
     /// Throws for an entry that it does not own, or that another file has too.
@@ -86,7 +105,17 @@ extension Declaration {
         entries += (topics ?? []).map { (.topic($0.name), "topic \($0.name)", $0.source) }
         entries += (acls ?? []).map { (.acl($0), "\($0)", $1) }
         entries += (quotas ?? []).map { (.quota($0.entity), "the quota of \($0.entityName)", $1) }
-        entries += (users ?? []).map { (.user($0), "user \($0)", $1) }
+        entries += (users ?? []).map { (.user($0.name), "user \($0.name)", $0.source) }
+        entries += (groups ?? []).map { (.group($0.group), "group \($0.group)", $0.source) }
+        entries += (brokers ?? []).map { (.cluster, "the section brokers", $0.source) }
+        for (index, entry) in (schemas ?? []).enumerated() {
+            let subject: String = entry.subject ?? "all subjects"
+            // A subject can have many versions, but only one level.
+            let name: String =
+                entry.compatibility == nil
+                ? "schema \(index + 1), of \(subject)," : "the compatibility of \(subject)"
+            entries.append((entry.subject.map { .topic($0) } ?? .cluster, name, entry.source))
+        }
         var seen: [[UInt8]: DocumentValue] = [:]
         for case (let thing, let name, let source?) in entries {
             if let other = otherScopes.first(where: { $0.owns(thing) }) {

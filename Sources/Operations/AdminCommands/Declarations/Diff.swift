@@ -34,7 +34,8 @@ struct Diff: ParsableCommand {
         let client: KafkaClient = try options.client()
         let differences: [Difference] = try declarations.flatMap {
             try Comparison(
-                client: client, file: $0, findsExtras: !ignoreExtra, deletes: !ignoreExtra
+                client: client, file: $0, findsExtras: !ignoreExtra, deletes: !ignoreExtra,
+                services: HttpServices(option: files.registry, options: options)
             ).differences()
         }
         try options.json

@@ -11,7 +11,7 @@ struct Difference {
     }
 
     let action: Action
-    /// `topic`, `acl`, `quota` or `user`.
+    /// `topic`, `acl`, `quota`, `user`, `group`, `brokers` or `schema`.
     let type: String
     let name: String
     var details: [String] = []

@@ -11,10 +11,11 @@ import Syscalls
 /// `strom export`.
 struct Export: ParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
-        abstract: "Print the topics, ACLs, quotas and users of a cluster as a file.",
+        abstract: "Print the topics, permissions and settings of a cluster as a file.",
         discussion: """
             It prints YAML or JSON for `strom diff` and `strom apply`. The file has no
             password, and of a topic's settings only those that somebody has set.
+            With --with-schemas, it also has schemas and the columns of tables.
 
             With --for-kafka, the file has no setting that Apache Kafka lacks. Each topic
             also has the values that it implies or inherits, and _schemas is listed.
@@ -31,6 +32,11 @@ struct Export: ParsableCommand {
     @Flag(help: "Print the file for a copy of the cluster in Apache Kafka.")
     var forKafka: Bool = false
 
+    @Flag(help: "Also print schemas and the columns of tables; this needs the brokers' HTTP.")
+    var withSchemas: Bool = false
+
+    @OptionGroup var registry: RegistryOption
+
     @OptionGroup var options: ClientOptions
 
     func run() throws {
@@ -43,12 +49,16 @@ struct Export: ParsableCommand {
                 // A cluster without an authorizer has no ACLs to declare, and MSK Serverless has only topics.
                 switch error {
                 case .refused(.securityDisabled, _, _) where only.isEmpty: continue
+                // Who could export the other sections before need not be allowed to see these.
+                case .refused where only.isEmpty && [.groups, .brokers].contains(section):
+                    Notice.print("the section \(section.rawValue) is left out: \(error.message)")
                 case .notSupported where only.isEmpty && section != .topics && client.usesIam:
                     continue
                 default: throw error
                 }
             }
         }
+        if withSchemas || only.contains(.schemas) { try addSchemas(to: &file) }
         try Output.print(verbatim: options.json ? file.jsonLines : file.yamlLines)
         if file.topics != nil { try client.requireAllTopics() }
     }
@@ -76,8 +86,35 @@ struct Export: ParsableCommand {
             file.quotas = try client.quotas(of: []).sorted { $0.entityName < $1.entityName }.map {
                 ($0, nil)
             }
-        case .users: file.users = try client.users().map { ($0.name, nil) }
+        case .users: file.users = try client.users().map { DeclaredUser(name: $0.name) }
+        case .groups where !forKafka:
+            let groups: [DeclaredSettings] = try client.configs(
+                ofGroups: DeclaredSettings.groupNames(by: client)
+            ).sorted { $0.key < $1.key }.map { DeclaredSettings(of: .group($0), $1) }
+                .filter { !$0.configs.isEmpty }
+            file.groups = groups.isEmpty && only.isEmpty ? nil : groups
+        case .brokers where !forKafka:
+            let all: DeclaredSettings = .init(of: .allBrokers, try client.configs(of: .allBrokers))
+            file.brokers = all.configs.isEmpty && only.isEmpty ? nil : [all]
+        case .groups, .brokers, .schemas: break
         }
+    }
+
+    /// The subjects of a table are left out, because its columns make them.
+    private func addSchemas(to file: inout Declaration) throws {
+        let services: HttpServices = HttpServices(option: registry, options: options)
+        var generated: Set<String> = []
+        file.topics = try file.topics?.map { topic in
+            guard topic.kind == .table else { return topic }
+            var table: DeclaredTopic = topic
+            try services.tables(topic.name) {
+                table.table = DeclaredTable(described: try $0.describe())
+            }
+            generated.formUnion(["\(topic.name)-key", "\(topic.name)-value"])
+            return table
+        }
+        guard only.isEmpty || only.contains(.schemas) else { return }
+        file.schemas = try DeclaredSchema.all(in: services.registry(), without: generated)
     }
 
     private func topicsForKafka(by client: KafkaClient) throws(ClientError) -> [DeclaredTopic] {

@@ -146,7 +146,7 @@ struct PresentTopic {
 
 extension SettingReport {
     /// Whether a text is its value; brokers may give a value back in another spelling.
-    fileprivate func means(_ text: String) -> Bool {
+    func means(_ text: String) -> Bool {
         guard let value, value != text else { return value != nil }
         func items(_ list: String) -> [[Substring]] {
             list.split(separator: ",").map { $0.split(separator: " ") }

@@ -7,7 +7,7 @@ import Syscalls
 /// What a file owns: the topics and groups with some prefixes, and some principals.
 ///
 /// Each thing has one owner. So an ACL of a topic or a group belongs to the owner of that resource, whoever it is for,
-/// and any other ACL to the owner of its principal.
+/// and any other ACL to the owner of its principal. A subject belongs to the owner of the topic with its name.
 struct Scope {
     /// Something that a file can declare.
     enum Thing {
@@ -15,6 +15,9 @@ struct Scope {
         case acl(Acl)
         case quota([QuotaPart])
         case user(String)
+        case group(String)
+        /// What holds for the whole cluster.
+        case cluster
     }
 
     private let topics: [String]
@@ -44,8 +47,9 @@ struct Scope {
         switch thing {
         case .topic(let name): topics.contains(where: name.hasPrefix)
         case .acl(let acl) where acl.pattern.type == .topic: owns(.topic(acl.pattern.name))
-        case .acl(let acl) where acl.pattern.type == .group:
-            groups.contains(where: acl.pattern.name.hasPrefix)
+        case .group(let name): groups.contains(where: name.hasPrefix)
+        case .cluster: false
+        case .acl(let acl) where acl.pattern.type == .group: owns(.group(acl.pattern.name))
         case .acl(let acl): principals.contains(acl.principal)
         case .quota(let entity):
             entity.contains { $0.kind == .user && $0.name.map { owns(.user($0)) } == true }

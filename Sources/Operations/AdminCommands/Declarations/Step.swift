@@ -3,7 +3,7 @@ import Commands
 import KafkaClient
 import Security
 
-/// One change of a cluster that one entry of a request makes.
+/// One change of a cluster.
 struct Step {
     enum Action {
         case create(DeclaredTopic)
@@ -14,6 +14,15 @@ struct Step {
         case delete(String)
         case deleteUser(UserPasswords)
         case removeAcl(Acl)
+        case replicate(String, from: Int16, to: Int16)
+        /// One that shares no request with others; its argument says whether to only check it.
+        case single(Kind, (_ onlyValidates: Bool) throws -> Void)
+    }
+
+    /// What a single step does.
+    enum Kind {
+        case settings(ConfigResource, [(key: String, value: String?)])
+        case table, schema, password
     }
 
     let action: Action
@@ -31,15 +40,19 @@ struct Step {
     /// The ACLs of the cluster go last, because the other steps may need them.
     var stage: Int {
         switch action {
-        case .create: 0
-        case .configure: 1
-        case .grow: 2
-        case .limit: 3
-        case .addAcl(let acl): acl.permission == .deny ? 4 : 5
-        case .delete: 6
-        case .deleteUser: 7
+        case .single(.settings(.allBrokers, _), _): 0
+        case .create: 1
+        case .configure: 2
+        case .grow: 3
+        case .replicate: 4
+        case .limit: 5
+        case .single(.table, _), .single(.schema, _), .single(.settings, _): 6
+        case .addAcl(let acl): acl.permission == .deny ? 7 : 8
+        case .single(.password, _): 9
+        case .delete: 10
+        case .deleteUser: 11
         case .removeAcl(let acl):
-            acl.pattern.type == .cluster ? 10 : acl.permission == .deny ? 9 : 8
+            acl.pattern.type == .cluster ? 14 : acl.permission == .deny ? 13 : 12
         }
     }
 
@@ -51,7 +64,10 @@ struct Step {
         case .delete(let topic): .deleteTopic(topic)
         case .deleteUser(let user): .deleteUser(user.name)
         case .removeAcl(let acl): .removeAcl(acl)
-        case .create, .limit, .addAcl: nil
+        case .replicate(let topic, let old, let new):
+            new < old ? .removeReplicas(topic: topic) : nil
+        case .single(.settings(let resource, let changes), _): .configure(resource, changes)
+        case .create, .limit, .addAcl, .single: nil
         }
     }
 
@@ -62,7 +78,7 @@ struct Step {
         case .configure(_, let changes): changes.count
         case .grow(_, let count): Int(count)
         case .limit(_, let changes): changes.count
-        case .addAcl, .delete, .deleteUser, .removeAcl: 1
+        case .addAcl, .delete, .deleteUser, .removeAcl, .replicate, .single: 1
         }
     }
 }

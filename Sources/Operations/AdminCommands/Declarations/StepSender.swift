@@ -1,4 +1,5 @@
 import Administration
+import ClusterMetadata
 import Commands
 import Configuration
 import KafkaClient
@@ -24,8 +25,20 @@ struct StepSender {
     }
 
     /// Sends steps by their stages, and tells `refused` of each that a broker has refused.
-    func send(_ steps: [Step], refused: (Step, ClientError) throws -> Void) throws {
+    func send(_ steps: [Step], refused: (Step, any Error) throws -> Void) throws {
         for (_, stage) in Dictionary(grouping: steps, by: \.stage).sorted(by: { $0.key < $1.key }) {
+            switch stage[0].action {
+            case .single:
+                for step in stage {
+                    guard case .single(_, let run) = step.action else { continue }
+                    do { try run(onlyValidates) } catch { try refused(step, error) }
+                }
+                continue
+            case .replicate:
+                do { try replicate(stage) } catch { try refused(stage[0], error) }
+                continue
+            default: break
+            }
             var rest: ArraySlice<Step> = stage[...]
             while let first = rest.popFirst() {
                 var (batch, weight): ([Step], Int) = ([first], first.weight)
@@ -37,6 +50,25 @@ struct StepSender {
                 }
                 for (step, error) in try complete(batch) { try refused(step, error) }
             }
+        }
+    }
+
+    /// Starts the moves for all topics together, because no plan can be made while partitions move.
+    private func replicate(_ steps: [Step]) throws {
+        var chosen: [Int16: [PartitionName]] = [:]
+        for case .replicate(let topic, _, let count) in steps.map(\.action) {
+            chosen[count, default: []] += try client.topic(topic, fresh: true).partitions.map {
+                PartitionName(topic, $0.partitionIndex)
+            }
+        }
+        let layout: ClusterLayout = try ClusterLayout.present(by: client)
+        var targets: [PartitionName: [Int32]?] = [:]
+        for (count, partitions) in chosen {
+            targets.merge(try layout.replicated(partitions, times: Int(count))) { $1 }
+        }
+        guard !onlyValidates else { return try client.require(onCluster: .alter) }
+        for outcome in try client.reassign(targets) {
+            try client.check(outcome.code.rawValue, "topic \(outcome.topic)", outcome.message)
         }
     }
 
@@ -96,7 +128,7 @@ struct StepSender {
             case .limit(let entity, let changes): quotas.entries.append(.init(entity, changes))
             case .addAcl(let acl), .removeAcl(let acl): acls.append(acl)
             case .deleteUser(let user): users.append(user)
-            case .delete: break
+            case .delete, .replicate, .single: break
             }
         }
         switch steps[0].action {
@@ -123,6 +155,7 @@ struct StepSender {
             quotas.validateOnly = onlyValidates
             return try ask(quotas)
         case .delete: return answers(to: steps, try delete(steps.compactMap(\.topic)))
+        case .replicate, .single: break
         case .deleteUser:
             for user in users { try client.delete(user, onlyValidating: onlyValidates) }
         // The requests for ACLs cannot only validate, and each fails as a whole.
@@ -205,7 +238,7 @@ extension Step {
         switch action {
         case .create(let topic): topic.name
         case .configure(let name, _), .grow(let name, _), .delete(let name): name
-        case .limit, .addAcl, .deleteUser, .removeAcl: nil
+        case .limit, .addAcl, .deleteUser, .removeAcl, .replicate, .single: nil
         }
     }
 

@@ -12,6 +12,7 @@ package struct LossSurvey {
     package enum Change {
         case configure(ConfigResource, [(key: String, value: String?)])
         case addPartitions(topic: String)
+        case removeReplicas(topic: String)
         case deleteTopic(String)
         /// Deletes the records before these offsets of one topic; a negative one stands for the end.
         case deleteRecords(topic: String, before: [Int32: Offset])
@@ -70,6 +71,7 @@ package struct LossSurvey {
                 return [Loss(.topic, of: topic, count: count)]
             case (.deleteRecords(let topic, let before), let poll?):
                 return [Self.loss(of: topic, before: before, poll, ranges)]
+            case (.removeReplicas(let topic), _): return [Loss(.replicas, of: topic)]
             case (.deleteGroup(let group), _):
                 let count: Int? = try? client.committedOffsets(of: group).count
                 return [Loss(.offsets, of: group, count: count.map(Int64.init))]
@@ -123,7 +125,7 @@ extension LossSurvey.Change {
         case .configure(.topic(let name), _), .addPartitions(let name), .deleteTopic(let name),
             .deleteRecords(let name, _):
             .topic(name)
-        case .configure, .deleteGroup, .deleteUser, .removeAcl: .none
+        case .configure, .removeReplicas, .deleteGroup, .deleteUser, .removeAcl: .none
         }
     }
 

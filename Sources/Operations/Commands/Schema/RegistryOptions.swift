@@ -1,8 +1,8 @@
 internal import ArgumentParser
-import SchemaClient
+package import SchemaClient
 
 /// The option that names a schema registry.
-struct RegistryOption: ParsableArguments {
+package struct RegistryOption: ParsableArguments {
     @Option(
         name: .customLong("registry"),
         help: ArgumentHelp(
@@ -10,8 +10,10 @@ struct RegistryOption: ParsableArguments {
             valueName: "urls"))
     var urls: String?
 
+    package init() {}
+
     /// A client for the registry that is named, or else for that of the brokers.
-    func client(_ options: ClientOptions) throws -> RegistryClient {
+    package func client(_ options: ClientOptions) throws -> RegistryClient {
         let search = try RegistrySearch(options, needsBrokers: true)
         return RegistryClient(try search.connection(named: urls))
     }

@@ -2,18 +2,24 @@ internal import ArgumentParser
 import Configuration
 import Encoding
 import SchemaCore
-import SchemaFormats
-import Syscalls
+package import SchemaFormats
+package import Syscalls
 
 /// A file with a schema.
 ///
 /// Its error messages include the name of the file.
-struct SchemaFile {
+package struct SchemaFile {
     let name: String
     /// Its lines end with LF, so that the file is the same schema wherever it was saved.
-    let text: String
+    package let text: String
 
-    init(_ path: FilePath) throws(Failure) {
+    /// A schema that stands inside another file, at the place that `name` describes.
+    package init(name: String, text: String) {
+        self.name = name
+        self.text = text
+    }
+
+    package init(_ path: FilePath) throws(Failure) {
         name = path.name
         let bytes: [UInt8] = try TextFile.bytes(of: path, within: .schema)
         guard !bytes.contains(0) else {
@@ -33,7 +39,7 @@ struct SchemaFile {
     }
 
     /// The language of the file; `fallback` if that cannot be told.
-    func type(or fallback: SchemaType? = nil) throws(Failure) -> SchemaType {
+    package func type(or fallback: SchemaType? = nil) throws(Failure) -> SchemaType {
         let guessed = try named { () throws(SchemaError) in
             try SchemaType.guessed(name: name, text: text)
         }
@@ -43,6 +49,11 @@ struct SchemaFile {
                 advice: "Say it with --type avro or --type json.")
         }
         return type
+    }
+
+    /// Throws unless it is a good schema of a language, without references.
+    package func check(as type: SchemaType) throws(Failure) {
+        _ = try parsed(as: type, references: [])
     }
 
     /// The schema of the file; only a new one is refused for a flaw.

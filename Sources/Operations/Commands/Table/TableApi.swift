@@ -1,11 +1,11 @@
-import Encoding
+package import Encoding
 import HttpClient
 import SchemaClient
 import Syscalls
 import UserInput
 
 /// The calls of the HTTP API for one topic.
-struct TableApi {
+package struct TableApi {
     /// The API has refused a call.
     struct Refusal: Error {
         let status: Int
@@ -20,7 +20,7 @@ struct TableApi {
     private static let maxAnswerBytes: Int = 256 << 20
 
     /// Runs a command with the API, and turns a refusal into its failure.
-    static func with(
+    package static func with(
         _ topic: String, _ registry: RegistryOption, _ options: ClientOptions,
         _ body: (TableApi) throws -> Void
     ) throws {
@@ -37,7 +37,7 @@ struct TableApi {
     }
 
     /// The path of the topic, or of something below it.
-    func path(_ rest: String = "") -> String { "/topics/\(topic.percentEncoded)\(rest)" }
+    package func path(_ rest: String = "") -> String { "/topics/\(topic.percentEncoded)\(rest)" }
 
     /// Returns the body of an answer; it asks again while the broker is busy, which means that it has done nothing.
     ///
@@ -69,7 +69,10 @@ struct TableApi {
         }
     }
 
-    func json(_ method: String, _ path: String, query: [(String, String)] = [], body: JSON? = nil)
+    /// Sends a call, and returns the JSON of its answer.
+    package func json(
+        _ method: String, _ path: String, query: [(String, String)] = [], body: JSON? = nil
+    )
         throws -> JSON
     {
         try json(in: bytes(method, path, query: query, body: body.map { Array($0.text.utf8) }))
@@ -96,7 +99,7 @@ struct TableApi {
     }
 
     /// The description of the topic's table.
-    func describe() throws -> JSON { try json("GET", path("/table")) }
+    package func describe() throws -> JSON { try json("GET", path("/table")) }
 
     private func refusal(in reply: HttpReply) -> any Error {
         guard ![414, 431].contains(reply.status) else {

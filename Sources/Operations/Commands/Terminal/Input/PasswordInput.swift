@@ -12,6 +12,13 @@ package struct PasswordInput: ParsableArguments {
 
     package init() {}
 
+    /// The password in a file.
+    package static func password(in file: FilePath) throws -> String {
+        let password: String = try firstLine(of: file)
+        guard password.isEmpty else { return password }
+        throw Failure("\(file.text): line 1: the password is empty")
+    }
+
     /// The password; at a terminal it is asked for twice.
     package func password(of user: String) throws -> String {
         let isAsked = passwordFile == nil && StandardStream.input.isTerminal

@@ -1,0 +1,138 @@
+import Administration
+import Commands
+internal import Encoding
+import TableFiles
+import TableWriting
+
+/// The columns of a table in a ``Declaration``.
+///
+/// A file adds columns and widens their types. It drops none, because producers can add columns too.
+struct DeclaredTable {
+    /// Calls the HTTP API for a topic.
+    typealias Access = (_ topic: String, _ body: (TableApi) throws -> Void) throws -> Void
+
+    let columns: [DeclaredColumn]
+    let key: [String]
+    let format: String?
+
+    /// A table as the HTTP API describes it.
+    init(described: JSON) {
+        let list: TableColumnList = TableColumnList(described)
+        (columns, key, format) = (list.columns, list.key, described["format"]?.string)
+    }
+
+    /// Reads the members of a topic; nil if it has no `columns`.
+    init?(_ members: [String: DocumentValue]) throws {
+        guard let list = members["columns"] else {
+            guard let stray = members["key"] ?? members["format"] else { return nil }
+            throw stray.failure("key and format need columns")
+        }
+        columns = try list.items("columns").map { item in
+            let json: JSON = try Self.json(ofColumn: item)
+            do throws(TableWriteError) { return try DeclaredColumn(json) } catch {
+                throw item.failure(error.message)
+            }
+        }
+        key = try (members["key"]?.oneOrMore ?? []).map { try $0.name("key") }
+        format = try members["format"]?.word("format", SchemaGenerator.init(rawValue:)) {
+            $0.rawValue
+        }.rawValue
+    }
+
+    /// The members of its topic in a file, and of the call that creates it.
+    var members: [(String, JSON)] {
+        (format.map { [("format", .string($0))] } ?? [])
+            + (key.isEmpty ? [] : [("key", JSON(names: key))])
+            + [("columns", .array(columns.map(Self.json)))]
+    }
+
+    func creation(of topic: DeclaredTopic, by access: @escaping Access) -> Step {
+        let sizes: [(String, JSON?)] = [
+            ("partitions", topic.partitions.map { JSON($0) }),
+            ("replicas", topic.replicas.map { JSON($0) }),
+        ]
+        let body: [(String, JSON)] =
+            members + sizes.compactMap { name, value in value.map { (name, $0) } }
+            + [("configs", .object(topic.configs.map { ($0, .string($1)) }))]
+        return Self.step("PUT", body, of: topic, by: access)
+    }
+
+    /// What an existing table needs; with `findsExtras`, its further columns are a difference too.
+    func differences(of topic: DeclaredTopic, findsExtras: Bool, by access: @escaping Access) throws
+        -> [Difference]
+    {
+        var described: JSON = .null
+        try access(topic.name) { described = try $0.describe() }
+        let present: DeclaredTable = DeclaredTable(described: described)
+        let types: [String: String] = Dictionary(present.columns.map { ($0.name, $0.typeName) }) {
+            $1
+        }
+        let changed: [DeclaredColumn] = columns.filter { types[$0.name] != $0.typeName }
+        let extras: [String] = present.columns.map(\.name).filter { name in
+            findsExtras && !columns.contains { $0.name == name }
+        }
+        let obstacles: [String?] = [
+            key == present.key && format ?? present.format == present.format
+                ? nil : "it has another key or format; change the file, or replace the table",
+            extras.isEmpty
+                ? nil
+                : "it also has the columns \(extras.joined(separator: ", ")); add them to the file",
+        ]
+        let manual: [Difference] = obstacles.compactMap(\.self).map {
+            Difference(action: .manual, type: "topic", name: topic.name, details: [$0])
+        }
+        guard !changed.isEmpty else { return manual }
+        let body: [(String, JSON)] = Dictionary(grouping: changed) {
+            types[$0.name] == nil ? "add" : "modify"
+        }.map { ($0, .array($1.map(Self.json))) }
+        let change: Difference = Difference(
+            action: .change, type: "topic", name: topic.name,
+            details: changed.map {
+                "column \($0.name): \(types[$0.name] ?? "(none)") -> \($0.typeName)"
+            }, steps: [Self.step("PATCH", body, of: topic, by: access)])
+        return [change] + manual
+    }
+
+    private static func step(
+        _ method: String, _ body: [(String, JSON)], of topic: DeclaredTopic,
+        by access: @escaping Access
+    ) -> Step {
+        let action: Step.Action = .single(.table) { onlyValidates in
+            try access(topic.name) { api in
+                _ = try api.json(
+                    method, api.path("/table"),
+                    body: .object(body + [("dryRun", .bool(onlyValidates))]))
+            }
+        }
+        return Step(action, for: topic.source)
+    }
+
+    private static func json(_ column: DeclaredColumn) -> JSON {
+        let isDecimal: Bool = column.kind == .decimal
+        let members: [(String, JSON?)] = [
+            ("name", .string(column.name)), ("type", .string(column.kind.rawValue)),
+            ("required", column.isRequired ? .bool(true) : nil),
+            ("precision", isDecimal ? JSON(column.precision) : nil),
+            ("scale", isDecimal ? JSON(column.scale) : nil),
+            ("fields", column.fields.isEmpty ? nil : .array(column.fields.map(json))),
+        ]
+        return .object(members.compactMap { name, value in value.map { (name, $0) } })
+    }
+
+    /// A file has only texts, and the reader of columns wants each member in its type.
+    private static func json(ofColumn item: DocumentValue) throws -> JSON {
+        let known: [String] = ["name", "type", "required", "precision", "scale", "fields"]
+        return .object(
+            try item.members(of: "a column", known: known).map { name, value in
+                guard name != "fields" else {
+                    return (name, .array(try value.items(name).map(json(ofColumn:))))
+                }
+                let text: String = try value.text(name)
+                guard name != "name", name != "type" else { return (name, .string(text)) }
+                let typed: JSON? =
+                    name == "required" ? Bool(text).map(JSON.bool) : Int64(text).map(JSON.int)
+                guard let typed else { throw value.failure("\(name) cannot be \(text)") }
+                return (name, typed)
+            })
+    }
+}

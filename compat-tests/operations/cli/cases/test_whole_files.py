@@ -1,0 +1,104 @@
+"""A file has users, schemas, tables, replicas and all settings, and an export builds an equal cluster."""
+
+import json
+
+from lib.api import SERVED
+from lib.cluster import until
+from lib.commands import said, strom
+from lib.mirror import rights
+
+ORDER = {"type": "record", "name": "Order", "fields": [{"name": "id", "type": "long"}]}
+FILE = """\
+brokers: {log.retention.ms: 30d, strom.cluster.name: test}
+groups:
+  - {name: workers, configs: {share.record.lock.duration.ms: 45s}}
+users:
+  - {name: ann, password_env: ANN}
+  - {name: bob, password_file: secrets/bob}
+topics:
+  - name: prices
+    key: item
+    columns:
+      - {name: item, type: string, required: true}
+      - {name: cents, type: int}
+      - {name: rate, type: decimal, precision: 9, scale: 4}
+      - {name: tags, type: list, fields: [{name: element, type: string}]}
+schemas:
+  - {subject: orders-value, file: order.json, type: avro, compatibility: full}
+  - {subject: money, type: protobuf, schema: 'syntax = "proto3"; message Money { int64 cents = 1; }'}
+  - subject: bills-value
+    type: protobuf
+    schema: 'syntax = "proto3"; import "money.proto"; message Bill { Money sum = 1; }'
+    references: [{name: money.proto, subject: money, version: 1}]
+"""
+SECRETS = {"ANN": "ann-secret"}
+
+
+def saved(folder, text=FILE, order=ORDER):
+    (folder / "secrets").mkdir(exist_ok=True)
+    (folder / "secrets" / "bob").write_text("bob-secret\r\n")
+    (folder / "order.json").write_text(json.dumps(order))
+    (folder / "cluster.yaml").write_text(text)
+    return str(folder)
+
+
+def test_an_export_with_its_secrets_builds_an_equal_cluster(broker_with, tmp_path):
+    first, second = broker_with(SERVED), broker_with(SERVED)
+    assert "password_env for user ann" in strom(first, "apply", saved(tmp_path), code=1)
+    assert strom(first, "topic", "list").split() in ([], ["_schemas"])
+    printed = said(first, "apply", str(tmp_path), environment=SECRETS)
+    assert strom(first, "diff", str(tmp_path)) == "the cluster has all that the file says\n"
+    exported = strom(first, "export", "--with-schemas")
+    assert "-secret" not in printed + exported and "log.retention.ms: 2592000000" in exported
+    supplied = exported.replace("- ann\n", "- {name: ann, password_env: ANN}\n").replace("- bob\n", "- {name: bob, password_env: ANN}\n")
+    strom(second, "apply", "-", text=supplied, environment=SECRETS)
+    assert strom(second, "export", "--with-schemas") == exported
+    assert strom(second, "table", "describe", "prices") == strom(first, "table", "describe", "prices")
+
+
+def test_an_edited_file_changes_columns_schemas_and_settings_or_nothing(broker_with, tmp_path):
+    broker = broker_with(SERVED)
+    strom(broker, "apply", saved(tmp_path), environment=SECRETS)
+    strom(broker, "table", "load", "prices", "-", text="item,cents\ntea,300\n")
+    edited = FILE.replace("type: int}", "type: long}\n      - {name: unit, type: string}").replace(", strom.cluster.name: test", "")
+    edited = edited.replace("  - {name: workers, configs: {share.record.lock.duration.ms: 45s}}", "  []")
+    before = strom(broker, "export", "--with-schemas")
+    broken = ORDER | {"fields": [{"name": "id", "type": "string"}]}
+    assert "not compatible" in strom(broker, "apply", saved(tmp_path, edited, broken), code=1)
+    assert strom(broker, "export", "--with-schemas") == before
+    wider = ORDER | {"fields": [*ORDER["fields"], {"name": "note", "type": "string", "default": ""}]}
+    plan = strom(broker, "apply", saved(tmp_path, edited, wider), "--prune")
+    for words in "column cents: int -> long", "+ schema orders-value", "strom.cluster.name: test -> (default)", "45000 -> (default)":
+        assert words in plan
+    strom(broker, "diff", str(tmp_path))
+    assert json.loads(strom(broker, "table", "read", "prices", "--json"))["cents"] == 300
+
+
+def test_a_password_is_set_again_only_on_request(broker_with):
+    broker = broker_with([setting.replace("=PLAIN", "=PLAIN,SCRAM-SHA-512") for setting in rights.PROTECTED])
+
+    def logs_in(password):
+        login = ["security.protocol=SASL_PLAINTEXT", "sasl.mechanism=SCRAM-SHA-512", "sasl.username=ann", f"sasl.password={password}"]
+        return "no ACL allows" in said(broker, "user", "list", *(f"-X{word}" for word in login), succeeds=False)
+
+    def apply(password, *more):
+        strom(broker, "apply", "-", "--command-config", rights.login(broker, "admin"), *more,
+              text="users: [{name: ann, password_env: ANN}]", environment={"ANN": password})
+
+    apply("first")
+    apply("second")
+    assert logs_in("first") and not logs_in("second")
+    apply("second", "--set-passwords")
+    assert logs_in("second") and not logs_in("first")
+
+
+def test_a_file_changes_the_number_of_replicas(cluster_of):
+    cluster = cluster_of(2)
+    text = "topics: [{name: a, partitions: 2, replicas: %d}, {name: b, replicas: %d}]"
+    strom(cluster, "apply", "-", text=text % (1, 2))
+    strom(cluster, "produce", "a", text="tea\n")
+    assert "there cannot be 3 replicas" in strom(cluster, "apply", "-", text=text % (3, 2), code=1)
+    assert "this deletes replicas of b" in said(cluster, "apply", "-", text=text % (2, 1), succeeds=False)
+    strom(cluster, "apply", "-", "--yes", text=text % (2, 1))
+    until(lambda: strom(cluster, "diff", "-", text=text % (2, 1)), "the replicas have changed")
+    assert strom(cluster, "consume", "a") == "tea\n"
