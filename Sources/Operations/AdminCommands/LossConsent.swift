@@ -15,7 +15,9 @@ struct LossConsent: ParsableArguments {
     /// So many are printed; a default for all brokers can affect thousands of topics.
     private static let maxLines: Int = 20
 
-    /// Throws unless the changes may be made. `isNamed` tells the losses that the command line itself spells out.
+    /// Throws unless the changes may be made.
+    ///
+    /// `isNamed` tells the losses that the command line itself spells out.
     func obtain(
         for changes: [LossSurvey.Change], by client: KafkaClient, _ dryRun: DryRun,
         isNamed: (Loss) -> Bool = { _ in false }

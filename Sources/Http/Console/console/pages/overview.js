@@ -67,7 +67,12 @@ export function show(view) {
     const history = new History(view);
     // Sizes and charts may fail with a node, and must not hide the reason.
     const load = () =>
-        Promise.all([optional(view.get("cluster")), view.get("brokers").catch(() => []), loadPast(view), history.load()]);
+        Promise.all([
+            optional(view.get("cluster")),
+            view.get("brokers").catch(() => []),
+            loadPast(view),
+            history.load(),
+        ]);
     return view.show(load, ([status, brokers, groups]) => {
         const head = heading("Overview", {
             actions: h("small.minor", {}, `${session.bootstrap} · cluster ${session.cluster}`),

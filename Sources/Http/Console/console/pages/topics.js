@@ -64,7 +64,12 @@ export function show(view) {
             ...storedColumn(topics),
             { title: "Retention", cell: retention, classes: "minor" },
             { title: "Groups", cell: groups, classes: "minor" },
-            { title: "Lag", cell: (t) => !!t.groups?.length && count(t.unread ?? null), format: count, classes: "minor" },
+            {
+                title: "Lag",
+                cell: (t) => !!t.groups?.length && count(t.unread ?? null),
+                format: count,
+                classes: "minor",
+            },
             { title: "Last write", cell: (t) => since(t.lastWriteMs), classes: "minor" },
         ], {
             total,

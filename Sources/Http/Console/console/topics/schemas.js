@@ -16,7 +16,9 @@ function schemaCard(title, version) {
 
 /** @param {View} view @param {string} topic */
 export async function schemas({ signal }, topic) {
-    if (!offers("registry")) return () => empty("This broker serves no registry", "Add registry to `strom.admin.services`.");
+    if (!offers("registry")) {
+        return () => empty("This broker serves no registry", "Add registry to `strom.admin.services`.");
+    }
     /** @param {string} part @returns {Promise<Version | null>} */
     const latest = (part) =>
         call("GET", path`/subjects/${`${topic}-${part}`}/versions/latest`, { signal })

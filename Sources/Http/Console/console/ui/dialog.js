@@ -88,7 +88,8 @@ export function ask(view, { title, verb, body, preview, loss, caution, act, done
 }
 
 /** The losses that a preview has found, in the broker's words. @param {Api.RecordLoss[]} losses */
-export const lossNotices = (losses) => losses.length > 0 && losses.map(({ text }) => notice("bad", prose(`This ${text}.`)));
+export const lossNotices = (losses) =>
+    losses.length > 0 && losses.map(({ text }) => notice("bad", prose(`This ${text}.`)));
 
 /**
  * Says what will be lost, and with `typed` asks for that name.
