@@ -17,7 +17,7 @@ def test_clients_get_policy_violation_and_the_brokers_make_their_own_topics(api)
             admin.create_topics([topic])[topic.topic].result(60)
         assert refusal.value.args[0].code() == KafkaError.POLICY_VIOLATION
     assert Producer({"bootstrap.servers": broker.bootstrap}).list_topics("typo", 60).topics["typo"].error
-    strom(broker, "table", "load", "shop.orders", "-", "--registry", api.url, "-c", "retention.ms=86400000", text="id\n1\n")
+    strom(broker, "table", "load", "shop.orders", "-", "--registry", api.url, "--config", "retention.ms=86400000", text="id\n1\n")
     strom(broker, "group", "reset", "billing", "--create", "--topic", "shop.orders", "--to-earliest", "--execute")
     topics = set(strom(broker, "topic", "list", "--internal").split())
     assert topics - {"__transaction_state"} == {"__consumer_offsets", "_schemas", "shop.orders"}

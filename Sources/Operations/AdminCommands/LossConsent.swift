@@ -25,9 +25,8 @@ struct LossConsent: ParsableArguments {
         let isRead: Bool = dryRun.isOn || !yes && StandardStream.input.isTerminal
         let mayStop: Bool = !yes && !KafkaTool.isCalled && changes.contains(where: \.hasSideEffects)
         guard isRead || mayStop else { return }
-        let all: [Loss] = try LossSurvey(by: client).losses(of: changes).joined().filter {
-            $0.count != 0
-        }
+        let all: [Loss] = try LossSurvey(by: client).losses(of: changes).joined().filter(
+            \.isPressing)
         let losses: [Loss] = isRead ? all : all.filter { $0.isSideEffect && !isNamed($0) }
         for loss in losses.prefix(Self.maxLines) {
             Notice.print("this \(dryRun.isOn ? loss.conditionalText : loss.text)")
@@ -55,7 +54,7 @@ extension LossSurvey.Change {
     fileprivate var hasSideEffects: Bool {
         switch self {
         case .removeReplicas, .deleteTopic, .deleteRecords, .deleteGroup: false
-        case .configure, .addPartitions, .deleteUser, .removeAcl: true
+        case .configure, .addPartitions, .deleteUser, .addAcl, .removeAcl: true
         }
     }
 }

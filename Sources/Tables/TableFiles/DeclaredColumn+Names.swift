@@ -1,10 +1,10 @@
 import Syscalls
-import TableWriting
+package import TableWriting
 
 /// Matches the names in a file with those of a table.
 extension DeclaredColumn {
     /// Returns the column that a name in a file means; the case and the spelling count only if they tell two columns apart.
-    static func find(_ name: String, among columns: [DeclaredColumn]) -> Int? {
+    package static func find(_ name: String, among columns: [DeclaredColumn]) -> Int? {
         columns.firstIndex { $0.name == name } ?? columns.firstIndex { $0.aliases.contains(name) }
             ?? [plainName(name), SchemaGenerator.avro.fieldName(of: name)].lazy.compactMap {
                 plain in

@@ -106,6 +106,18 @@ def test_a_member_with_a_pattern_skips_no_record_of_a_cluster(protocol):
             strom(broker, "group", "wait", "billing", "--committed")
 
 
+def test_a_member_whose_offset_is_deleted_counts_only_when_it_has_found_the_end(broker, topic):
+    strom(broker, "produce", topic, text="tea\njam\n")
+    strom(broker, "group", "reset", topic, "--create", "--topic", topic, "--to-earliest", "--execute")
+    strom(broker, "topic", "delete-records", topic, "--before", "1")
+    add(broker, f"ListOffsets hold --topic {topic} --times all")
+    with consumer_of(broker, topic) as consumer:
+        until(lambda: consumer.poll(0.02) or faults(broker)[0][0], "the consumer looks for the end")
+        assert f"has not fetched from {topic}:0" in lack(broker, "group", "wait", topic)
+        strom(broker, "fault", "clear")
+        polled_while(consumer, broker, "group", "wait", topic)
+
+
 def test_commits_are_not_judged_during_a_rebalance(broker, topic):
     with consumer_of(broker, topic, **{"heartbeat.interval.ms": 100}) as first:
         polled_while(first, broker, "group", "wait", topic)

@@ -41,7 +41,7 @@ def test_the_overview_names_a_group_that_fell_behind_before_it_was_opened(site, 
         site.produce("clicks", ["x"])
         return [group for group in site.call("GET", "history/lags?group=stuck")["groups"] if group["fallingBehind"]]
 
-    until(has_fallen_behind, "the broker has two samples", 180, 2, ignored=())
+    until(has_fallen_behind, "the broker has four samples", 300, 2, ignored=())
     tab.open("")
     tab.sees("1 group falling behind")
     tab.follow("stuck")

@@ -11,9 +11,11 @@ extension ApiCall {
     func preview(_ changes: [LossSurvey.Change]) throws -> JSON {
         var survey: LossSurvey = LossSurvey(by: client)
         survey.sources = settingSources
+        survey.asker = Asker(request.principal)
+        survey.opensUnguarded = broker.configuration.authorization?.allowsEveryoneWithoutAcl
         survey.showsSizes = showsSizes
         survey.reserve = { try self.hold(rows: $0) }
-        return .array(try survey.losses(of: changes).joined().filter { $0.count != 0 }.map(\.json))
+        return .array(try survey.losses(of: changes).joined().filter(\.isPressing).map(\.json))
     }
 
     /// The broker knows more than its caller may ask for, so a preview also warns of hidden topics.

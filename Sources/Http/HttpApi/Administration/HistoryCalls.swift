@@ -24,10 +24,16 @@ enum HistoryCalls {
         let wanted: String? = try call.name("group")
         var visible: Set<String> = []
         let poll: BrokerPoll = try BrokerPoll(call.client, topics: [])
-        poll.visit { visible.formUnion(try call.client.groups(at: $0).map(\.id)) }
+        poll.visit { broker in
+            // DESCRIBE on the cluster lists all groups, but gives the offsets of none.
+            let listed: [GroupListing] = try call.client.groups(at: broker).filter {
+                $0.id == wanted ?? $0.id && history.groups[$0.id] != nil
+            }
+            visible.formUnion(try call.client.committedOffsets(of: listed, at: broker).keys)
+        }
         let shown: [(key: String, value: LagHistory.Series)] = history.groups.filter {
             name, series in
-            name == wanted ?? name && visible.contains(name)
+            visible.contains(name)
                 && series.topics.allSatisfy {
                     call.request.permissions.shows(.describe, onTopic: $0)
                 }

@@ -15,7 +15,8 @@ struct LagHistory {
         var isFallingBehind: Bool {
             let recent: [Int64] = samples.suffix(20).map(\.unread)
             let half: Int = recent.count / 2
-            guard let before = recent[..<half].max(), let after = recent[half...].min() else {
+            guard half >= 2, let before = recent[..<half].max(), let after = recent[half...].min()
+            else {
                 return false
             }
             return after > before

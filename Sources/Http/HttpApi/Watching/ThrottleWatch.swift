@@ -15,6 +15,8 @@ final class ThrottleWatch: Sendable {
         var earlier: EarlierRates = EarlierRates()
         /// The last caller, whose permissions the release needs.
         var caller: Caller
+        /// Whoever throttles other moves removes the rates at their end, so the earlier ones are set again after that.
+        var extraPolls: Int = 0
     }
 
     /// It is held during requests, so that no release comes between a new throttle and the start of its moves.
@@ -22,6 +24,7 @@ final class ThrottleWatch: Sendable {
     private let connect: @Sendable (Caller) -> KafkaClient
 
     private static let intervalMs: Int = 500
+    private static let maxExtraPolls: Int = 10
 
     init(connect: @escaping @Sendable (Caller) -> KafkaClient) {
         self.connect = connect
@@ -65,24 +68,32 @@ final class ThrottleWatch: Sendable {
         repeat { Thread.sleep(milliseconds: Self.intervalMs) } while settle()
     }
 
+    /// A refusal ends the watch too.
     private func settle(_ watched: inout Watched?) {
-        if let current = watched, isOver(current) { watched = nil }
+        guard let current = watched else { return }
+        do {
+            watched = try next(after: current)
+        } catch let error as ClientError where !error.isAnswer || error.isRetriable {
+            return
+        } catch {
+            watched = nil
+        }
     }
 
-    /// Releases the throttle unless a partition still moves; a refusal ends the watch too.
-    private func isOver(_ watched: Watched) -> Bool {
-        let client: KafkaClient = connect(watched.caller)
-        do {
-            guard watched.partitions.isDisjoint(with: try client.moves().map(\.name)) else {
-                return false
-            }
-            try MoveThrottle(client: client).release(
-                watched.partitions, limited: watched.brokers, restoring: watched.earlier)
-            return true
-        } catch let error as ClientError {
-            return error.isAnswer && !error.isRetriable
-        } catch {
-            return true
-        }
+    /// Releases the throttle unless one of its partitions still moves; nil if nothing is left to do.
+    private func next(after current: Watched) throws -> Watched? {
+        let client: KafkaClient = connect(current.caller)
+        let moving: Set<PartitionName> = Set(try client.moves().map(\.name))
+        var next: Watched = current
+        next.extraPolls =
+            moving.isSubset(of: current.partitions)
+            ? max(0, current.extraPolls - 1) : Self.maxExtraPolls
+        guard moving.isDisjoint(with: current.partitions),
+            !current.partitions.isEmpty || next.extraPolls == 0
+        else { return next }
+        try MoveThrottle(client: client).release(
+            current.partitions, limited: current.brokers, restoring: current.earlier)
+        (next.partitions, next.brokers) = ([], current.earlier.brokers)
+        return next.extraPolls == 0 || next.brokers.isEmpty ? nil : next
     }
 }

@@ -26,6 +26,8 @@ struct AclAdd: ParsableCommand {
 
     @OptionGroup var resources: AclResources
 
+    @OptionGroup var consent: LossConsent
+
     @OptionGroup var dryRun: DryRun
 
     @OptionGroup var options: ClientOptions
@@ -42,6 +44,7 @@ struct AclAdd: ParsableCommand {
         let acls = try entries.acls(for: resources)
         for acl in acls where !KafkaTool.isCalled { try acl.requireEffect() }
         let client: KafkaClient = try options.client()
+        try consent.obtain(for: acls.map { .addAcl($0) }, by: client, dryRun)
         if dryRun.isOn {
             try StepSender(client: client, onlyValidates: true).send(acls.map { Step(.addAcl($0)) })
             Notice.print("these ACLs would be added")

@@ -49,13 +49,14 @@ struct Apply: ParsableCommand {
     func run() throws {
         let declarations: [Declaration] = try files.read()
         let client: KafkaClient = try options.client()
-        let plan: [Difference] = try declarations.flatMap {
-            try Comparison(
-                client: client, file: $0, findsExtras: prune || $0.scope != nil, deletes: prune,
-                services: HttpServices(option: files.registry, options: options),
-                setsPasswords: setPasswords
-            ).differences()
-        }
+        let plan: [Difference] = try Comparison.plan(
+            of: declarations.map {
+                Comparison(
+                    client: client, file: $0, findsExtras: prune || $0.scope != nil, deletes: prune,
+                    services: HttpServices(option: files.registry, options: options),
+                    setsPasswords: setPasswords
+                )
+            })
         let steps: [Step] = plan.flatMap(\.steps)
         if !options.json { try Diff.print(plan) }
         try check(plan, by: client)
@@ -107,8 +108,14 @@ struct Apply: ParsableCommand {
         for failure in refusals.prefix(Self.maxRefusals) {
             try StandardStream.error.write(failure.text)
         }
+        let changesPolicy: Bool = steps.contains {
+            if case .single(.policy, _) = $0.action { true } else { false }
+        }
         throw Failure(
-            "nothing was changed, because the cluster refuses \(Count.of(refusals.count, "change"))"
+            "nothing was changed, because the cluster refuses \(Count.of(refusals.count, "change"))",
+            advice: changesPolicy
+                ? "New rules for topics hold only after the plan. Apply them first if its topics need them."
+                : nil
         )
     }
 

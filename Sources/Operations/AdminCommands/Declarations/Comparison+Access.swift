@@ -16,7 +16,10 @@ extension Comparison {
         }
         let extras: [Acl] =
             findsExtras
-            ? present.subtracting(acls.map(\.acl)).filter { file.owns(.acl($0)) }.inOrder : []
+            ? present.subtracting(acls.map(\.acl)).filter {
+                file.owns(.acl($0))
+                    && !($0.pattern.type == .topic && file.excludes($0.pattern.name))
+            }.inOrder : []
         // Nodes that are no super users stop without their ACLs, and nobody could add them again.
         func nodes(in acls: [Acl]) -> Set<String> {
             Set(
@@ -26,19 +29,28 @@ extension Comparison {
                 }.map(\.principal))
         }
         let endangered: Set<String> = nodes(in: extras).subtracting(nodes(in: acls.map(\.acl)))
+        let asker: Asker = Asker(client)
         func reason(toKeep acl: Acl) -> String? {
             guard acl.permission == .allow else { return nil }
             if endangered.contains(acl.principal) {
                 return "nodes may log in as \(acl.principal), which has CLUSTER_ACTION"
             }
             let isOwn: Bool =
-                acl.principal == client.principal
-                || acl.letsChangeAcls && client.mayBe(acl.principal)
+                acl.principal == asker.principal
+                || acl.letsChangeAcls && asker.mayBe(acl.principal)
             return isOwn ? "this command may depend on it" : nil
         }
-        return acls.filter { !present.contains($0.acl) }.map {
-            Difference(
-                action: .add, type: "acl", name: "\($0)", steps: [Step(.addAcl($0), for: $1)])
+        return acls.filter { !present.contains($0.acl) }.map { acl, source in
+            guard acl.forbidsChangingAcls, acl.host == Acl.everywhere,
+                [asker.principal, Acl.everybody].contains(acl.principal)
+            else {
+                return Difference(
+                    action: .add, type: "acl", name: "\(acl)",
+                    steps: [Step(.addAcl(acl), for: source)])
+            }
+            return Difference(
+                action: .manual, type: "acl", name: "\(acl)",
+                details: ["it can lock this command out; add it with strom acl add"])
         }
             + extras.map { acl in
                 guard let reason = reason(toKeep: acl) else {

@@ -21,8 +21,7 @@ struct Comparison {
     /// Whether users that exist get their declared passwords again; brokers cannot tell whether those differ.
     var setsPasswords: Bool = false
 
-    /// The differences, each with what its steps would destroy or open.
-    func differences() throws -> [Difference] {
+    private func differences() throws -> [Difference] {
         var all: [Difference] = try file.topics.map(compare(topics:)) ?? []
         all += try file.acls.map(compare(acls:)) ?? []
         all += try file.quotas.map(compare(quotas:)) ?? []
@@ -35,19 +34,27 @@ struct Comparison {
         if let schemas = file.schemas, !schemas.isEmpty {
             all += try DeclaredSchema.differences(of: schemas, in: services.registry())
         }
-        let changes: [(index: Int, change: LossSurvey.Change)] = all.indices.flatMap { index in
-            all[index].steps.compactMap(\.change).map { (index, $0) }
-        }
-        let losses: [[Loss]] = try LossSurvey(by: client).losses(of: changes.map(\.change))
-        for (each, found) in zip(changes, losses) {
-            all[each.index].losses += found.filter(needsConsent)
-        }
         return all
     }
 
-    /// A file with a scope is meant to revoke permissions, and can grant them again.
-    private func needsConsent(_ loss: Loss) -> Bool {
-        if case .permission = loss.cause { file.scope == nil } else { true }
+    /// The differences of several files, each with what its steps would destroy or open after the steps before them.
+    static func plan(of comparisons: [Comparison]) throws -> [Difference] {
+        guard let client = comparisons.first?.client else { return [] }
+        var all: [(difference: Difference, isScoped: Bool)] = try comparisons.flatMap { each in
+            try each.differences().map { ($0, each.file.scope != nil) }
+        }
+        let changes: [(index: Int, change: LossSurvey.Change)] = all.indices.flatMap { index in
+            all[index].difference.steps.compactMap(\.change).map { (index, $0) }
+        }
+        let losses: [[Loss]] = try LossSurvey(by: client).losses(of: changes.map(\.change))
+        for (each, found) in zip(changes, losses) {
+            let isScoped: Bool = all[each.index].isScoped
+            // A file with a scope is meant to revoke permissions, and can grant them again.
+            all[each.index].difference.losses += found.filter {
+                if case .permission = $0.cause { !isScoped } else { true }
+            }
+        }
+        return all.map(\.difference)
     }
 
     private func compare(topics: [DeclaredTopic]) throws -> [Difference] {
@@ -122,7 +129,11 @@ struct Comparison {
                 steps: [
                     topic.table?.creation(of: topic, by: services.tables)
                         ?? Step(.create(topic), for: topic.source)
-                ])
+                ],
+                objection: client.idleRetention(
+                    ofNew: topic.configs.merging(
+                        topic.table?.key.isEmpty == false ? ["cleanup.policy": "compact"] : [:]
+                    ) { own, _ in own }))
         }
     }
 
@@ -162,6 +173,7 @@ struct Comparison {
         let reset: [String] =
             present.own.keys.filter {
                 findsExtras && topic.configs[$0] == nil && !ImpliedValues.lasting.contains($0)
+                    && !present.isIdle($0, under: topic.configs)
             }.sorted()
         let changes: [(key: String, value: String?)] =
             present.lacking(topic).map { ($0, $1) } + reset.map { ($0, nil) }

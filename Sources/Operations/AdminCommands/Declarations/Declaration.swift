@@ -23,7 +23,7 @@ struct Declaration {
     /// Without one, it owns all that the `otherScopes` do not.
     var scope: Scope?
     var otherScopes: [Scope] = []
-    /// The topics that are never deleted; a name that ends in `*` is a prefix.
+    /// The topics that are never deleted, and keep their ACLs; a name that ends in `*` is a prefix.
     var excluded: [String] = []
 
     func owns(_ thing: Scope.Thing) -> Bool {

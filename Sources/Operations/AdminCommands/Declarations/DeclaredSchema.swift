@@ -16,23 +16,37 @@ struct DeclaredSchema {
     var file: FilePath?
     var source: DocumentValue?
 
-    /// The registry's default level, and all live versions apart from these subjects.
+    /// The registry's default level, each subject's, and the live versions of all but the `skipped` subjects.
     static func all(in registry: RegistryClient, without skipped: Set<String>) throws -> [Self] {
         var levels: [Self] = []
         var versions: [RegisteredSchema] = []
         let subjects: [String] = try registry.subjects(prefix: nil, deleted: false).sorted()
-        for subject in [nil] + subjects.filter({ !skipped.contains($0) }) as [String?] {
+        for subject in [nil] + subjects as [String?] {
             let level: String? = try registry.value(
                 of: .compatibility, for: subject, inherited: false)
             if let level, subject != nil || level != "BACKWARD" {
                 levels.append(Self(subject: subject, compatibility: level))
             }
-            guard let subject else { continue }
+            guard let subject, !skipped.contains(subject) else { continue }
             versions += try registry.versions(of: subject, deleted: false).map {
                 try registry.schema(of: subject, version: $0)
             }
         }
+        try requireNumbersToStay(in: versions)
         return levels + ordered(versions).map { Self(subject: $0.subject, schema: $0) }
+    }
+
+    /// Another registry numbers the versions without gaps, so a reference beyond a gap would mean another schema there.
+    private static func requireNumbersToStay(in versions: [RegisteredSchema]) throws {
+        let bySubject: [String?: [RegisteredSchema]] = Dictionary(grouping: versions, by: \.subject)
+        for reference in versions.flatMap(\.references)
+        where bySubject[reference.subject]?.count(where: { $0.version ?? 0 <= reference.version })
+            ?? reference.version != reference.version
+        {
+            throw Failure(
+                "a schema refers to version \(reference.version) of \(reference.subject), which would get another number, because an earlier one is deleted",
+                advice: "Copy the schemas with `strom schema export`, and the rest with --only.")
+        }
     }
 
     /// Each version comes after the earlier ones of its subject, and after those that it refers to.

@@ -84,16 +84,21 @@ struct DeclaredSettings {
             $0.key < $1.key
         }
         guard !changes.isEmpty else { return nil }
-        let action: Step.Action = .single(.settings(resource, changes)) { onlyValidates in
-            let checked: SettingChanges = try .init(changes, of: resource, checkedBy: client)
-            try checked.requireEffect()
-            try checked.apply(onlyValidating: onlyValidates)
+        let steps: [Step] = Dictionary(grouping: changes) { $0.key.hasPrefix("strom.topic.") }.map {
+            isPolicy, part in
+            let action: Step.Action = .single(isPolicy ? .policy : .settings(resource, part)) {
+                onlyValidates in
+                let checked: SettingChanges = try .init(part, of: resource, checkedBy: client)
+                try checked.requireEffect()
+                try checked.apply(onlyValidating: onlyValidates)
+            }
+            return Step(action, for: source)
         }
         return Difference(
             action: .change, type: resource == .allBrokers ? "brokers" : "group",
             name: resource == .allBrokers ? "all" : group,
             details: changes.map { key, value in
                 "\(key): \(own.first { $0.name == key }?.value ?? "(default)") -> \(value ?? "(default)")"
-            }, steps: [Step(action, for: source)])
+            }, steps: steps)
     }
 }

@@ -18,7 +18,23 @@ struct DeclaredTable {
     /// A table as the HTTP API describes it.
     init(described: JSON) {
         let list: TableColumnList = TableColumnList(described)
-        (columns, key, format) = (list.columns, list.key, described["format"]?.string)
+        (columns, key, format) = (
+            Self.declared(list.columns), list.key, described["format"]?.string
+        )
+    }
+
+    /// Leaves out the columns in which plain JSON has its undeclared members.
+    private static func declared(_ columns: [DeclaredColumn]) -> [DeclaredColumn] {
+        columns.filter { $0.kind != .extra }.map { column in
+            var own: DeclaredColumn = column
+            own.fields = declared(column.fields)
+            return own
+        }
+    }
+
+    /// The column that a name means; a table may spell it otherwise, such as without spaces.
+    private func column(named name: String) -> DeclaredColumn? {
+        DeclaredColumn.find(name, among: columns).map { columns[$0] }
     }
 
     /// Reads the members of a topic; nil if it has no `columns`.
@@ -64,33 +80,50 @@ struct DeclaredTable {
         var described: JSON = .null
         try access(topic.name) { described = try $0.describe() }
         let present: DeclaredTable = DeclaredTable(described: described)
-        let types: [String: String] = Dictionary(present.columns.map { ($0.name, $0.typeName) }) {
-            $1
+        let changed: [DeclaredColumn] = columns.compactMap { column in
+            guard let old = present.column(named: column.name) else { return column }
+            var new: DeclaredColumn = column
+            new.name = old.name
+            let becomesOptional: Bool =
+                old.isRequired && !column.isRequired && !present.key.contains(old.name)
+            return becomesOptional || old.typeName != column.typeName ? new : nil
         }
-        let changed: [DeclaredColumn] = columns.filter { types[$0.name] != $0.typeName }
-        let extras: [String] = present.columns.map(\.name).filter { name in
-            findsExtras && !columns.contains { $0.name == name }
+        let named: [String?] = columns.map { present.column(named: $0.name)?.name }
+        let extras: [String] = present.columns.map(\.name).filter {
+            findsExtras && !named.contains($0)
+        }
+        let nullable: DeclaredColumn? = columns.first {
+            $0.isRequired && !key.contains($0.name)
+                && present.column(named: $0.name)?.isRequired == false
         }
         let obstacles: [String?] = [
-            key == present.key && format ?? present.format == present.format
+            key.map { present.column(named: $0)?.name } == present.key
+                && format ?? present.format == present.format
                 ? nil : "it has another key or format; change the file, or replace the table",
             extras.isEmpty
                 ? nil
                 : "it also has the columns \(extras.joined(separator: ", ")); add them to the file",
+            nullable.map {
+                "the column \($0.name) can be null, and cannot become required; change the file"
+            },
         ]
         let manual: [Difference] = obstacles.compactMap(\.self).map {
             Difference(action: .manual, type: "topic", name: topic.name, details: [$0])
         }
         guard !changed.isEmpty else { return manual }
         let body: [(String, JSON)] = Dictionary(grouping: changed) {
-            types[$0.name] == nil ? "add" : "modify"
+            present.column(named: $0.name) == nil ? "add" : "modify"
         }.map { ($0, .array($1.map(Self.json))) }
         let change: Difference = Difference(
             action: .change, type: "topic", name: topic.name,
             details: changed.map {
-                "column \($0.name): \(types[$0.name] ?? "(none)") -> \($0.typeName)"
+                "column \($0.name): \(present.column(named: $0.name).map(Self.words) ?? "(none)") -> \(Self.words($0))"
             }, steps: [Self.step("PATCH", body, of: topic, by: access)])
         return [change] + manual
+    }
+
+    private static func words(_ column: DeclaredColumn) -> String {
+        column.typeName + (column.isRequired ? ", required" : "")
     }
 
     private static func step(

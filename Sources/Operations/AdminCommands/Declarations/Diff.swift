@@ -32,12 +32,13 @@ struct Diff: ParsableCommand {
     func run() throws {
         let declarations: [Declaration] = try files.read()
         let client: KafkaClient = try options.client()
-        let differences: [Difference] = try declarations.flatMap {
-            try Comparison(
-                client: client, file: $0, findsExtras: !ignoreExtra, deletes: !ignoreExtra,
-                services: HttpServices(option: files.registry, options: options)
-            ).differences()
-        }
+        let differences: [Difference] = try Comparison.plan(
+            of: declarations.map {
+                Comparison(
+                    client: client, file: $0, findsExtras: !ignoreExtra, deletes: !ignoreExtra,
+                    services: HttpServices(option: files.registry, options: options)
+                )
+            })
         try options.json
             ? Output.print(.object([("differences", .array(differences.map(\.json)))]))
             : Self.print(differences)

@@ -65,6 +65,14 @@ struct PresentTopic {
         return values
     }
 
+    /// Whether a value of its own is a retention that deletes nothing, also after these changes; a file leaves that out.
+    func isIdle(_ key: String, under changes: [String: String] = [:]) -> Bool {
+        guard key.contains("retention.") else { return false }
+        var others: [String: String] = values.merging(changes) { $1 }
+        let value: String? = others.removeValue(forKey: key)
+        return SettingChanges.idleRetention(in: [(key, value)], beside: others) != nil
+    }
+
     var definition: TopicDefinition {
         var values: [String: String] = [:]
         for setting in settings where Self.kindKeys.contains(setting.name) {
@@ -78,7 +86,7 @@ struct PresentTopic {
     /// The topic as a file has it, also with the implied values that make a new topic merged, diskless or protected.
     var declaration: DeclaredTopic {
         let definition: TopicDefinition = definition
-        var configs: [String: String] = own
+        var configs: [String: String] = own.filter { !isIdle($0.key) }
         for setting in settings
         where ImpliedValues.lasting.contains(setting.name) && setting.impliedValue != nil
             && setting.value != TopicSettings.row(setting.name)?.fallback
@@ -99,7 +107,7 @@ struct PresentTopic {
         var configs: [String: String] = [:]
         for setting in settings
         where TopicSettings.portable.contains(setting.name)
-            && (setting.isOfTopic || !setting.hasDefaultValue)
+            && (setting.isOfTopic || !setting.hasDefaultValue) && !isIdle(setting.name)
         {
             configs[setting.name] = setting.value
         }

@@ -23,6 +23,8 @@ struct Step {
     enum Kind {
         case settings(ConfigResource, [(key: String, value: String?)])
         case table, schema, password
+        /// The rules for new topics, which the file's own older topics need not keep.
+        case policy
     }
 
     let action: Action
@@ -49,10 +51,11 @@ struct Step {
         case .single(.table, _), .single(.schema, _), .single(.settings, _): 6
         case .addAcl(let acl): acl.permission == .deny ? 7 : 8
         case .single(.password, _): 9
-        case .delete: 10
-        case .deleteUser: 11
+        case .single(.policy, _): 10
+        case .delete: 11
+        case .deleteUser: 12
         case .removeAcl(let acl):
-            acl.pattern.type == .cluster ? 14 : acl.permission == .deny ? 13 : 12
+            acl.pattern.type == .cluster ? 15 : acl.permission == .deny ? 14 : 13
         }
     }
 
@@ -63,11 +66,12 @@ struct Step {
         case .grow(let topic, _): .addPartitions(topic: topic)
         case .delete(let topic): .deleteTopic(topic)
         case .deleteUser(let user): .deleteUser(user.name)
+        case .addAcl(let acl): .addAcl(acl)
         case .removeAcl(let acl): .removeAcl(acl)
         case .replicate(let topic, let old, let new):
             new < old ? .removeReplicas(topic: topic) : nil
         case .single(.settings(let resource, let changes), _): .configure(resource, changes)
-        case .create, .limit, .addAcl, .single: nil
+        case .create, .limit, .single: nil
         }
     }
 

@@ -2,6 +2,7 @@ import Administration
 import Commands
 import KafkaClient
 import KafkaMessages
+import KafkaProtocol
 
 /// Finds the members that may still be looking for the ends of their partitions; only a broker for tests can tell.
 ///
@@ -18,7 +19,7 @@ final class FirstFetches {
     /// The members and the last rebalance that the group had when it was last seen, and when they were first seen.
     private var seen: (members: [String], rebalanceMs: Int64?, sinceMs: Int64)?
 
-    /// The partitions without a committed offset that their owner has not fetched since it got them, and whether a
+    /// The partitions that their owner has not fetched since it got them, and whether a
     /// member of another group may be the one that has not.
     func missing(in group: GroupDescription, by client: KafkaClient) throws -> (
         partitions: [PartitionName], isAmbiguous: Bool
@@ -31,17 +32,32 @@ final class FirstFetches {
         let assignedMs: Int64 = assignmentTime(of: group, history.first, nowMs: reads.nowMs)
         let rivals: [Reader] = try Self.rivals(
             of: group, older: reads.all.filter { $0.beganMs < beganMs }, by: client)
+        let lost: Set<PartitionName> = try Self.partitionsWithLostOffsets(of: group, by: client)
         var spare: [Reader: Int] = [:]
         for read in reads.all where read.beganMs >= beganMs && read.readMs > assignedMs {
-            spare[Self.reader(of: read), default: 0] += 1
+            let reader: Reader = Self.reader(of: read)
+            // A first fetch at a lost offset fails, and only then does the member look for the end.
+            if lost.contains(reader.partition), read.readMs == read.beganMs { continue }
+            spare[reader, default: 0] += 1
         }
         for reader in rivals + Self.readers(in: group) { spare[reader, default: 0] -= 1 }
-        let committed: Set<PartitionName> = Set(
-            try client.committedOffsets(of: group.id, isShare: false).map(\.place))
-        let missing: [Reader] = Self.readers(in: group).filter {
-            spare[$0] ?? 0 < 0 && !committed.contains($0.partition)
-        }
+        let missing: [Reader] = Self.readers(in: group).filter { spare[$0] ?? 0 < 0 }
         return (missing.map(\.partition).sorted(), !Set(rivals).isDisjoint(with: missing))
+    }
+
+    private static func partitionsWithLostOffsets(
+        of group: GroupDescription, by client: KafkaClient
+    ) throws -> Set<PartitionName> {
+        let offsets: [CommittedOffset] = try client.committedOffsets(of: group.id)
+        guard !offsets.isEmpty else { return [] }
+        let ranges: [PartitionName: Range<Int64>] = try BrokerPoll(
+            client, topics: Array(Set(offsets.map(\.topic)))
+        ).ranges(of: offsets.map(\.place))
+        return Set(
+            offsets.filter { each in
+                ranges[each.place].map { !($0.lowerBound...$0.upperBound ~= each.offset.rawValue) }
+                    == true
+            }.map(\.place))
     }
 
     /// The members of other groups that none of the `older` reads accounts for.

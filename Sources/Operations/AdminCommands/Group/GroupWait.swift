@@ -13,9 +13,8 @@ struct GroupWait: ParsableCommand {
         discussion: """
             Without options, it waits until the group has a member, its rebalance is over,
             and all partitions of its topics are assigned. On a broker with --testing, it
-            also waits for the first fetch of each partition that has no committed offset.
-            So a record that is written afterwards is read, also with
-            auto.offset.reset=latest.
+            also waits for the first fetch of each partition. So a record that is written
+            afterwards is read, also with auto.offset.reset=latest.
 
             A group's topics are those that its members subscribe to, and those of which
             it has offsets. By default, librdkafka does not subscribe to a topic until it
@@ -74,7 +73,8 @@ struct GroupWait: ParsableCommand {
             return members == 0 && !committed
                 ? nil : "does not exist; a consumer may join only when one of its topics exists"
         } catch ClientError.noSuchTopic(let name) {
-            return "lacks the topic \(name), because that does not exist"
+            return
+                "lacks the topic \(name), because that does not exist; --topic names the topics to wait for"
         }
     }
 }

@@ -6,6 +6,7 @@ internal import Encoding
 import KafkaClient
 import KafkaMessages
 import KafkaProtocol
+import Syscalls
 import UserInput
 
 /// `strom topic create`.
@@ -61,9 +62,14 @@ struct TopicCreate: ParsableCommand {
     func run() throws {
         let client = try options.client()
         let configs = config.map(\.withoutUnit).map { ($0.key, $0.value) }
+        let objection: String? =
+            KafkaTool.isCalled ? nil : client.idleRetention(ofNew: Dictionary(configs) { $1 })
         var results: [JSON] = []
         try Each.of(names) { name in
             do {
+                if let objection, try !client.hasTopic(name) {
+                    throw Failure("topic \(name): \(objection)")
+                }
                 let id = try client.createTopic(
                     name, partitions: partitions ?? -1, replicas: replicas ?? -1,
                     assignment: replicaAssignment?.brokers ?? [], configs: configs,

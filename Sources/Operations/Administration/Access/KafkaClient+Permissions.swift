@@ -63,26 +63,6 @@ extension KafkaClient {
     }
 }
 
-extension KafkaClient {
-    /// The principal that brokers give this client by default; nil if a certificate may decide that.
-    package var principal: String? {
-        user.map { "User:\($0)" } ?? (usesTLS ? nil : Principal.anonymous.description)
-    }
-
-    /// Whether the ACLs of a principal may apply to this client; only brokers know the groups of its login.
-    package func mayBe(_ name: String) -> Bool {
-        name == principal ?? name || name == Acl.everybody
-            || name.hasPrefix("\(Principal.groupType):") && user != nil
-    }
-}
-
-extension Acl {
-    /// Whether it allows ALTER on the cluster, without which nobody can put an ACL back.
-    package var letsChangeAcls: Bool {
-        permission == .allow && pattern.type == .cluster && decides(about: .alter)
-    }
-}
-
 extension AclOperation {
     fileprivate func isAmong(_ bits: Int32) -> Bool { bits >> rawValue & 1 == 1 }
 }

@@ -4,7 +4,7 @@ import Security
 
 /// What the removal of some ACLs opens, and whether it locks the caller out.
 struct AccessLosses {
-    private let client: KafkaClient
+    private let asker: Asker
     private let remaining: [Acl]
     /// Whether brokers open a resource without ACLs to everybody; nil if they do not tell this caller.
     private let opensUnguarded: Bool?
@@ -14,18 +14,21 @@ struct AccessLosses {
     private static let openingName: String = "allow.everyone.if.no.acl.found"
 
     /// Nil if nothing is removed.
-    init?(removing removed: [Acl], by client: KafkaClient) throws {
+    init?(removing removed: [Acl], in survey: LossSurvey) throws {
         guard !removed.isEmpty else { return nil }
-        self.client = client
-        remaining = Array(Set(try client.acls(matching: AclFilter())).subtracting(removed))
+        asker = survey.asker
+        remaining = Array(Set(try survey.client.acls(matching: AclFilter())).subtracting(removed))
         guarded = Set(remaining.map(\.pattern))
+        opensUnguarded = survey.opensUnguarded ?? Self.opensUnguarded(askedBy: survey.client)
+    }
+
+    private static func opensUnguarded(askedBy client: KafkaClient) -> Bool? {
         let broker: Int32? = try? client.metadata(of: []).brokers.first?.nodeId
         let settings: [SettingReport]? = broker.flatMap {
-            try? client.configs(of: .broker($0), keys: [Self.openingName])
+            try? client.configs(of: .broker($0), keys: [openingName])
         }
         // Apache Kafka lists the name only if it is set, and hides its value.
-        opensUnguarded =
-            settings?.isEmpty == true
+        return settings?.isEmpty == true
             ? false : settings?.first?.value.map { $0.lowercased() == "true" }
     }
 
@@ -39,16 +42,16 @@ struct AccessLosses {
             let isKnown: Bool = opensUnguarded == true
             losses.append(Loss(.lastAcl(isKnown: isKnown), of: name, isSideEffect: isKnown))
         }
-        if acl.letsChangeAcls, client.mayBe(acl.principal),
+        if acl.letsChangeAcls, asker.mayBe(acl.principal),
             !remaining.contains(where: { $0.letsChangeAcls && isSurelyOwn($0, like: acl) })
         {
-            losses.append(Loss(.ownAccess, of: "\(acl)", isSideEffect: true))
+            losses.append(Loss(.ownAccess, of: "removing \(acl)", isSideEffect: true))
         }
         return losses
     }
 
     private func isSurelyOwn(_ other: Acl, like acl: Acl) -> Bool {
-        [acl.principal, Acl.everybody, client.principal].contains(other.principal)
+        [acl.principal, Acl.everybody, asker.principal].contains(other.principal)
             && [acl.host, Acl.everywhere].contains(other.host)
     }
 

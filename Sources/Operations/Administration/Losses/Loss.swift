@@ -42,6 +42,9 @@ package struct Loss {
         self.isSideEffect = isSideEffect
     }
 
+    /// False if it deletes nothing now, and nothing that the cluster depends on later.
+    package var isPressing: Bool { count != 0 || isSideEffect }
+
     /// What the change does, as the rest of a sentence that begins with "this".
     package var text: String { "\(phrase.verb)\(phrase.verb == "can" ? "" : "s") \(phrase.rest)" }
 
@@ -77,7 +80,7 @@ package struct Loss {
                 "the last ACL of \(name), which opens it to everybody"
                     + (isKnown ? "" : " if the brokers have allow.everyone.if.no.acl.found=true")
             )
-        case .ownAccess: return ("can", "lock you out, because you may depend on \(name)")
+        case .ownAccess: return ("can", "lock you out, by \(name)")
         }
     }
 

@@ -1,3 +1,4 @@
+import enum ClusterMetadata.TopicName
 import Configuration
 import KafkaClient
 import KafkaMessages
@@ -7,11 +8,14 @@ extension LossSurvey {
     /// A loss for each topic and cause by which new settings delete records.
     func losses(
         of changes: [(key: String, value: String?)], to resource: ConfigResource,
+        after defaults: [(key: String, value: String?)],
         _ settings: SettingSources, _ poll: BrokerPoll
     ) throws -> [Loss] {
         let nowMs: Int64 = Timestamp.now().rawValue
         var found: [Loss] = settings.unknownLosses(of: changes, to: resource)
-        for (loss, all) in settings.losses(of: changes, to: resource).sorted(by: { $0.key < $1.key }
+        for (loss, all) in settings.losses(of: changes, to: resource, after: defaults).sorted(by: {
+            $0.key < $1.key
+        }
         ) {
             try reserve(all.count)
             let visible: Set<String> = Set(all.map(\.topic)).filter {
@@ -20,7 +24,10 @@ extension LossSurvey {
             let shown: [PartitionName] = all.filter { visible.contains($0.topic) }
             let hidden: [Loss] = shown.count < all.count ? [Loss(.settings(loss), of: nil)] : []
             for var each in try hidden + counted(loss, in: shown, poll, nowMs: nowMs) {
-                each.isSideEffect = Self.takesMost(each) && !Self.onlyHastens(each, settings)
+                // The brokers' own topics have offsets and schemas that are needed however old they are.
+                let isGrave: Bool =
+                    Self.takesMost(each) || each.subject.map(TopicName.isOfBrokers) == true
+                each.isSideEffect = isGrave && !Self.onlyHastens(each, settings)
                 found.append(each)
             }
         }

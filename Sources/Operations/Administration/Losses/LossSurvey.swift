@@ -18,12 +18,16 @@ package struct LossSurvey {
         case deleteRecords(topic: String, before: [Int32: Offset])
         case deleteGroup(String)
         case deleteUser(String)
+        case addAcl(Acl)
         case removeAcl(Acl)
     }
 
     let client: KafkaClient
     /// Finds the settings of the polled topics, and of their brokers.
     package var sources: (BrokerPoll) throws -> SettingSources = SettingSources.init(askedBy:)
+    package var asker: Asker
+    /// Whether brokers open a resource without ACLs to everybody; nil has them asked.
+    package var opensUnguarded: Bool?
     /// Whether the sizes of logs may be asked for.
     package var showsSizes: Bool = true
     /// Is told the number of partitions before they are counted, and may throw.
@@ -31,9 +35,10 @@ package struct LossSurvey {
 
     package init(by client: KafkaClient) {
         self.client = client
+        asker = Asker(client)
     }
 
-    /// The losses of each change, if all are made together; one whose count is zero deletes only later.
+    /// The losses of each change, if all are made together, those of the brokers' settings first; one whose count is zero deletes only later.
     package func losses(of changes: [Change]) throws -> [[Loss]] {
         let reaches: [Change.Reach] = changes.map(\.reach)
         var names: Set<String> = []
@@ -49,13 +54,16 @@ package struct LossSurvey {
             return known
         }
         let access: AccessLosses? = try AccessLosses(
-            removing: changes.compactMap(\.acl), by: client)
+            removing: changes.compactMap(\.acl), in: self)
         let ranges: [PartitionName: Range<Int64>] =
             try poll.map { try $0.ranges(of: names.flatMap($0.partitions)) } ?? [:]
+        var defaults: [(key: String, value: String?)] = []
+        for case .configure(.allBrokers, let values) in changes { defaults += values }
         return try zip(changes, reaches).map { change, reach in
             switch (change, poll) {
             case (.configure(let resource, let values), let poll?) where reach != .none:
-                return try losses(of: values, to: resource, knownSettings(poll), poll)
+                return try losses(
+                    of: values, to: resource, after: defaults, knownSettings(poll), poll)
             case (.configure(_, let values), nil) where reach != .none:
                 // Controllers tell nothing of records.
                 return values.filter { RecordLoss.depends(on: $0.key) }.map {
@@ -77,8 +85,11 @@ package struct LossSurvey {
                 return [Loss(.offsets, of: group, count: count.map(Int64.init))]
             case (.deleteUser(let user), _):
                 return [Loss(.password, of: user)]
-                    + (user == client.user
-                        ? [Loss(.ownAccess, of: "the user \(user)", isSideEffect: true)] : [])
+                    + ("User:\(user)" == asker.principal
+                        ? [Loss(.ownAccess, of: "deleting the user \(user)", isSideEffect: true)]
+                        : [])
+            case (.addAcl(let acl), _) where acl.forbidsChangingAcls && asker.mayBe(acl.principal):
+                return [Loss(.ownAccess, of: "adding \(acl)", isSideEffect: true)]
             case (.removeAcl(let acl), _): return access?.losses(of: acl) ?? []
             default: return []
             }
@@ -125,7 +136,7 @@ extension LossSurvey.Change {
         case .configure(.topic(let name), _), .addPartitions(let name), .deleteTopic(let name),
             .deleteRecords(let name, _):
             .topic(name)
-        case .configure, .removeReplicas, .deleteGroup, .deleteUser, .removeAcl: .none
+        case .configure, .removeReplicas, .deleteGroup, .deleteUser, .addAcl, .removeAcl: .none
         }
     }
 

@@ -57,7 +57,12 @@ package struct SettingSources {
     }
 
     /// The partitions from which new settings delete records, by the way in which they do.
-    func losses(of changes: [(key: String, value: String?)], to resource: ConfigResource)
+    ///
+    /// `defaults` are changes for all brokers that come before those of a topic.
+    func losses(
+        of changes: [(key: String, value: String?)], to resource: ConfigResource,
+        after defaults: [(key: String, value: String?)]
+    )
         -> [RecordLoss: Set<PartitionName>]
     {
         var found: [RecordLoss: Set<PartitionName>] = [:]
@@ -68,7 +73,8 @@ package struct SettingSources {
             for id in Set(topic.replicas.joined()) {
                 let losses: [RecordLoss] =
                     known[id]?[[own, topic.inherited]]
-                    ?? self.losses(of: changes, to: resource, in: topic, own, at: id)
+                    ?? self.losses(
+                        of: changes, to: resource, after: defaults, in: topic, own, at: id)
                 known[id, default: [:]][[own, topic.inherited]] = losses
                 for index in topic.replicas.indices where topic.replicas[index].contains(id) {
                     for loss in losses {
@@ -103,10 +109,13 @@ package struct SettingSources {
     }
 
     private func losses(
-        of changes: [(key: String, value: String?)], to resource: ConfigResource, in topic: Topic,
+        of changes: [(key: String, value: String?)], to resource: ConfigResource,
+        after defaults: [(key: String, value: String?)], in topic: Topic,
         _ own: [String: String], at id: Int32
     ) -> [RecordLoss] {
-        func changed(_ settings: [String: String]?) -> [String: String] {
+        func changed(_ settings: [String: String]?, by changes: [(key: String, value: String?)])
+            -> [String: String]
+        {
             changes.reduce(into: settings ?? [:]) {
                 $0[$1.key] = $1.value?.filter { !$0.isWhitespace }
             }
@@ -120,8 +129,9 @@ package struct SettingSources {
                 ConfigChange($0, $1 == nil ? .delete : .set, $1)
             }
             stored = (try? TopicSettings.apply(all, to: own)) ?? own
-        case .broker(id): layers?.broker = changed(old?.broker)
-        case .allBrokers: layers?.cluster = changed(old?.cluster)
+            layers?.cluster = changed(old?.cluster, by: defaults)
+        case .broker(id): layers?.broker = changed(old?.broker, by: changes)
+        case .allBrokers: layers?.cluster = changed(old?.cluster, by: changes)
         default: return []
         }
         return RecordLoss.all(

@@ -5,6 +5,9 @@ package struct EarlierRates: Sendable {
 
     package init() {}
 
+    /// Those that have had a rate.
+    package var brokers: Set<Int32> { Set(values.keys) }
+
     /// Adds the rates of further brokers; those of the `throttled` ones are not their earlier rates.
     package mutating func add(_ other: EarlierRates, except throttled: Set<Int32>) {
         values.merge(other.values.filter { !throttled.contains($0.key) }) { first, _ in first }

@@ -18,7 +18,9 @@ package enum ApplicationTopics {
                 String(name[..<$0])
             }
         }
-        return streamsSuffixes.filter(topic.hasSuffix).flatMap {
+        // The topics of an unnamed join by a foreign key end in a number and `-topic`.
+        let isOfJoin: Bool = topic.contains("-KTABLE-FK-JOIN-SUBSCRIPTION-")
+        return (isOfJoin ? ["-topic"] : streamsSuffixes).filter(topic.hasSuffix).flatMap {
             beginnings(of: topic.dropLast($0.count), before: "-")
         }
             + quixPrefixes.filter(topic.hasPrefix).flatMap {

@@ -12,7 +12,7 @@ struct LagHistoryTests {
     }
 
     @Test(arguments: [
-        ([5], false), ([5, 9], true), ([9, 9, 9, 9], false), ([0, 80, 10, 90], false),
+        ([5], false), ([0, 1, 1], false), ([9, 9, 9, 9], false), ([0, 80, 10, 90], false),
         ([10, 50, 60, 55], true), ([10, 50, 90, 0], false),
     ])
     func `a group falls behind only if its commits no longer take the lag back`(

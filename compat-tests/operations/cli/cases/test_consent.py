@@ -91,6 +91,15 @@ def test_a_terminal_is_asked_before_a_deletion_and_a_script_is_not(broker):
     strom(broker, "topic", "delete", "orders")
     assert "--internal" in strom(broker, "topic", "delete", "__consumer_offsets", "--yes", code=1)
     strom(broker, "topic", "delete", "__consumer_offsets", "--internal", "--dry-run")
+    assert "--yes" in strom(broker, "config", "set", "--topic", "__consumer_offsets", "cleanup.policy=delete", code=1)
+
+
+def test_a_plan_is_judged_by_its_changes_together(broker, tmp_path):
+    strom(broker, "config", "set", "--broker", "all", "log.retention.ms=30d")
+    fill(broker, "shop.orders", [3, 3], "retention.ms=30d")
+    (tmp_path / "platform.yaml").write_text("brokers: {log.retention.ms: 1d}")
+    (tmp_path / "shop.yaml").write_text("scope: {topics: [shop.]}\ntopics: [{name: shop.orders}]")
+    assert "(up to 2 of 2 records)" in said(broker, "apply", str(tmp_path), succeeds=False)
 
 
 def test_a_script_needs_yes_to_open_a_resource_or_to_lock_itself_out(broker_with):
@@ -104,6 +113,9 @@ def test_a_script_needs_yes_to_open_a_resource_or_to_lock_itself_out(broker_with
 
     assert "lifts DENY User:spy" in delete("--topic a").stderr
     assert "can lock you out" in delete("--principal mover").stderr
+    assert "can lock you out" in rights.run(broker, "acl", "add", "--deny", "mover", "--cluster", user="mover", text="").stderr
+    denial = "acls: [{principal: 'User:*', permission: deny, operation: all, resource_type: cluster}]"
+    assert rights.run(broker, "apply", "-", "--yes", user="mover", text=denial).returncode == 2
     assert delete("--deny spy --operation read --topic a").returncode == delete("--principal bob").returncode == 0
     assert "opens it to everybody" in delete("--principal ann").stderr
     assert len(rights.admin(broker, "acl", "list").splitlines()) == 3
@@ -114,6 +126,7 @@ def test_a_script_needs_yes_to_open_a_resource_or_to_lock_itself_out(broker_with
     ("config set --broker all log.retenton.bytes=5", "Did you mean log.retention.bytes?"),
     ("config set --topic clicks log.retention.ms=5", "did you mean retention.ms?"),
     ("config set --topic clicks local.retention.ms=1d", "without tiered storage"),
+    ("topic create rates -c cleanup.policy=compact -c retention.ms=1d", "cleanup.policy does not include delete"),
     ("topic alter prices --set retention.bytes=1GiB", "cleanup.policy does not include delete"),
 ])
 def test_a_value_without_effect_is_refused(broker, line, words):
@@ -124,8 +137,11 @@ def test_a_value_without_effect_is_refused(broker, line, words):
 
 
 def test_a_value_that_a_topic_has_already_passes(broker):
-    fill(broker, "prices", [], "cleanup.policy=compact", "retention.ms=1d")
+    fill(broker, "prices", [], "retention.ms=1d")
+    strom(broker, "config", "set", "--topic", "prices", "cleanup.policy=compact")
     strom(broker, "config", "set", "--topic", "prices", "retention.ms=1d")
+    exported = strom(broker, "export")
+    assert "retention" not in exported and strom(broker, "diff", "-", text=exported)
     text = "topics: [{name: prices, configs: {retention.ms: %s, segment.bytes: 64MiB}}]"
     assert "line 1: topic prices: retention.ms would delete nothing" in strom(broker, "apply", "-", text=text % "2d", code=1)
     strom(broker, "apply", "-", text=text % "1d")

@@ -50,7 +50,8 @@ def outside(team, broker):
 @pytest.mark.parametrize("seed", range(2))
 def test_three_teams_change_nothing_of_each_other_or_of_a_stream_application(broker_with, seed):
     broker, chance = broker_with(AUTHORIZED), random.Random(seed)
-    state = ["shop.app-counts-changelog", "shop.app-KSTREAM-MAP-01-repartition", "changelog__shop.app--input--default"]
+    state = ["shop.app-counts-changelog", "shop.app-KSTREAM-MAP-01-repartition", "changelog__shop.app--input--default",
+             "shop.app-KTABLE-FK-JOIN-SUBSCRIPTION-RESPONSE-0000000014-topic"]
     strom(broker, "topic", "create", "input", *state)
     with closing(Consumer({"bootstrap.servers": broker.bootstrap, "group.id": "shop.app", "log_level": 0})) as application:
         application.subscribe(["input"])
@@ -67,6 +68,7 @@ def test_a_scope_revokes_and_resets_but_deletes_only_with_prune(broker_with):
     broker = broker_with(AUTHORIZED)
     head = "scope: {topics: shop.}\nexclude: ['shop.tmp-*']\n"
     strom(broker, "topic", "create", "shop.tmp-1", "shop.gone-counts-changelog")
+    strom(broker, "acl", "add", "--allow", "bob", "--operation", "read", "--topic", "shop.tmp-1")
     strom(broker, "apply", "-", text=head + "topics: [{name: shop.a, configs: {segment.ms: 1d}}, {name: shop.b}]\n"
           "acls: [{principal: ann, operation: read, resource_type: topic, name: shop.a}]")
     smaller = head + "topics: [{name: shop.a}]\nacls: []"
@@ -75,6 +77,7 @@ def test_a_scope_revokes_and_resets_but_deletes_only_with_prune(broker_with):
     assert "--yes" in strom(broker, "apply", "-", "--prune", text=smaller, code=1)
     strom(broker, "apply", "-", "--prune", "--yes", text=smaller)
     assert strom(broker, "topic", "list").split() == ["shop.a", "shop.tmp-1"]
+    assert "shop.tmp-1" in strom(broker, "acl", "list")
 
 
 def test_pruning_asks_before_it_revokes_and_leaves_the_caller_its_access(broker_with):

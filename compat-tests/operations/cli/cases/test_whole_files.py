@@ -4,12 +4,12 @@ import json
 
 from lib.api import SERVED
 from lib.cluster import until
-from lib.commands import said, strom
+from lib.commands import run, said, strom
 from lib.mirror import rights
 
 ORDER = {"type": "record", "name": "Order", "fields": [{"name": "id", "type": "long"}]}
 FILE = """\
-brokers: {log.retention.ms: 30d, strom.cluster.name: test}
+brokers: {strom.topic.name.pattern: '[a-z]+', log.retention.ms: 30d, strom.cluster.name: test}
 groups:
   - {name: workers, configs: {share.record.lock.duration.ms: 45s}}
 users:
@@ -23,7 +23,13 @@ topics:
       - {name: cents, type: int}
       - {name: rate, type: decimal, precision: 9, scale: 4}
       - {name: tags, type: list, fields: [{name: element, type: string}]}
+  - name: Events
+    format: plain-json
+    columns:
+      - {name: first name, type: string, required: true}
+      - {name: place, type: struct, fields: [{name: zip, type: long}]}
 schemas:
+  - {subject: prices-value, compatibility: backward_transitive}
   - {subject: orders-value, file: order.json, type: avro, compatibility: full}
   - {subject: money, type: protobuf, schema: 'syntax = "proto3"; message Money { int64 cents = 1; }'}
   - subject: bills-value
@@ -49,7 +55,7 @@ def test_an_export_with_its_secrets_builds_an_equal_cluster(broker_with, tmp_pat
     printed = said(first, "apply", str(tmp_path), environment=SECRETS)
     assert strom(first, "diff", str(tmp_path)) == "the cluster has all that the file says\n"
     exported = strom(first, "export", "--with-schemas")
-    assert "-secret" not in printed + exported and "log.retention.ms: 2592000000" in exported
+    assert "-secret" not in printed + exported and "log.retention.ms: 2592000000" in exported and "BACKWARD_TRANSITIVE" in exported
     supplied = exported.replace("- ann\n", "- {name: ann, password_env: ANN}\n").replace("- bob\n", "- {name: bob, password_env: ANN}\n")
     strom(second, "apply", "-", text=supplied, environment=SECRETS)
     assert strom(second, "export", "--with-schemas") == exported
@@ -74,12 +80,23 @@ def test_an_edited_file_changes_columns_schemas_and_settings_or_nothing(broker_w
     assert json.loads(strom(broker, "table", "read", "prices", "--json"))["cents"] == 300
 
 
+def test_an_export_refuses_references_whose_numbers_would_change(api):
+    def add(subject, text, *more):
+        strom(api.broker, "schema", "add", subject, "-", "--type", "protobuf", *more, text=f'syntax = "proto3"; {text}')
+
+    add("money", "message Money { int64 cents = 1; }")
+    add("money", "message Money { int64 cents = 1; string unit = 2; }")
+    add("bill", 'import "money.proto"; message Bill { Money sum = 1; }', "--reference", "money.proto=money:2")
+    strom(api.broker, "schema", "delete", "money", "--version", "1")
+    assert "version 2 of money" in strom(api.broker, "export", "--with-schemas", code=1)
+
+
 def test_a_password_is_set_again_only_on_request(broker_with):
     broker = broker_with([setting.replace("=PLAIN", "=PLAIN,SCRAM-SHA-512") for setting in rights.PROTECTED])
 
     def logs_in(password):
         login = ["security.protocol=SASL_PLAINTEXT", "sasl.mechanism=SCRAM-SHA-512", "sasl.username=ann", f"sasl.password={password}"]
-        return "no ACL allows" in said(broker, "user", "list", *(f"-X{word}" for word in login), succeeds=False)
+        return run(broker, "topic", "list", *(word for setting in login for word in ("-X", setting))).returncode == 0
 
     def apply(password, *more):
         strom(broker, "apply", "-", "--command-config", rights.login(broker, "admin"), *more,

@@ -78,7 +78,9 @@ export function remove(view, { group, type, partitions }) {
         title: "Delete the group or its offsets",
         verb: "Delete",
         done: "Deleted",
-        loses: `This deletes how far ${group} has read. Its consumers then begin where their ${setting} says.`,
+        loses: `This deletes how far ${group} has read (up to ${
+            plural(partitions.length, "offset")
+        }). Its consumers then begin where their ${setting} says.`,
         more: () => topicChoice(partitions, "All, and the group itself"),
         async act({ topic }) {
             if (topic) return call("POST", path`groups/${group}/delete-offsets`, { body: { topics: [{ topic }] } });

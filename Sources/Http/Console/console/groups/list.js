@@ -24,10 +24,10 @@ export async function groupsTable(view, topic) {
     return () => [
         incomplete(unreachable),
         table(view, "groups", groups, [
-            { title: "Group", value: (g) => g.group, cell: (g) => link("groups", g.group) },
+            { title: "Group", value: (g) => g.group, cell: (g) => link("groups", g.group), classes: "wrap" },
             { title: "State", value: (g) => g.state, cell: stateOf },
             { title: "Type", value: (g) => g.type, classes: "minor" },
-            { title: "Topics", value: (g) => g.topics?.join(", "), classes: "minor" },
+            { title: "Topics", value: (g) => g.topics?.join(", "), classes: "minor.wrap" },
             { title: "Members", value: (g) => g.members, format: count, classes: "minor" },
             { title: "Lag", value: (g) => g.unread, cell: lagOf, format: count },
             { title: "Trend", value: (g) => g.progress, cell: (g) => trouble(g) || trend(g) },

@@ -55,7 +55,7 @@ function fallingBehind(groups) {
         `${plural(behind.length, "group")} falling behind`,
         null,
         grid("behind", behind.slice(0, 10), [
-            { title: "Group", cell: (g) => link("groups", g.group) },
+            { title: "Group", cell: (g) => link("groups", g.group), classes: "wrap" },
             { title: "Lag", value: lag, format: count },
             { title: "Last hour", cell: (g) => sparkline(samplesOf(g.group), "warn") },
         ]),
