@@ -2,6 +2,7 @@ import Administration
 internal import ArgumentParser
 import Commands
 import KafkaClient
+import KafkaProtocol
 import Security
 
 /// `strom acl delete`.
@@ -49,8 +50,8 @@ struct AclDelete: ParsableCommand {
     func run() throws {
         try options.announceCluster()
         let client: KafkaClient = try options.client()
-        try client.require(onCluster: .alter)
-        let found: [Acl] = Set(try filters().flatMap(client.acls)).inOrder
+        if dryRun.isOn { try client.require(onCluster: .alter) }
+        let found: [Acl] = try matching(by: client)
         try consent.obtain(for: found.map { .removeAcl($0) }, by: client, dryRun) { loss in
             if case .denial = loss.cause { entries.areAny } else { false }
         }
@@ -61,6 +62,15 @@ struct AclDelete: ParsableCommand {
             return try Output.print(["nothing to do: no ACL matches"])
         }
         try AclList.print(deleted, asJSON: options.json)
+    }
+
+    /// Empty for a user who may not list ACLs; the deletion then names the permission that it needs.
+    private func matching(by client: KafkaClient) throws -> [Acl] {
+        do {
+            return Set(try filters().flatMap(client.acls)).inOrder
+        } catch ClientError.refused(.clusterAuthorizationFailed, _, _) where !dryRun.isOn {
+            return []
+        }
     }
 
     /// What is deleted.

@@ -24,10 +24,7 @@ extension LossSurvey {
             let shown: [PartitionName] = all.filter { visible.contains($0.topic) }
             let hidden: [Loss] = shown.count < all.count ? [Loss(.settings(loss), of: nil)] : []
             for var each in try hidden + counted(loss, in: shown, poll, nowMs: nowMs) {
-                // The brokers' own topics have offsets and schemas that are needed however old they are.
-                let isGrave: Bool =
-                    Self.takesMost(each) || each.subject.map(TopicName.isOfBrokers) == true
-                each.isSideEffect = isGrave && !Self.onlyHastens(each, settings)
+                each.isSideEffect = Self.isSideEffect(each, settings)
                 found.append(each)
             }
         }
@@ -59,15 +56,15 @@ extension LossSurvey {
         }
     }
 
-    /// Whether it deletes more than half of a topic at once, or may.
-    private static func takesMost(_ loss: Loss) -> Bool {
+    /// Whether it can delete more than half of a topic at once, or lets the brokers' own state expire.
+    private static func isSideEffect(_ loss: Loss, _ settings: SettingSources) -> Bool {
+        if case .settings(.compaction) = loss.cause {
+            // In a compacted topic, it only deletes sooner what would have gone anyway.
+            guard loss.subject.flatMap(settings.isCompacted) != true else { return false }
+        } else if loss.subject.map(TopicName.isOfBrokers) == true {
+            return true
+        }
         guard let count = loss.count, let total = loss.total else { return loss.count != 0 }
         return count > total / 2
-    }
-
-    /// Whether compaction only deletes sooner what it would have deleted anyway.
-    private static func onlyHastens(_ loss: Loss, _ settings: SettingSources) -> Bool {
-        guard case .settings(.compaction) = loss.cause else { return false }
-        return loss.subject.flatMap(settings.isCompacted) == true
     }
 }

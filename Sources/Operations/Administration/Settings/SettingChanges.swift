@@ -42,6 +42,8 @@ package struct SettingChanges {
             guard !unknown.isEmpty, let known = try Self.names(of: resource, by: client),
                 let name = unknown.first(where: { !known.contains($0) })
             else { return }
+            // A broker that refuses the name itself knows a better reason.
+            try apply(onlyValidating: true)
             throw Failure.noSetting(name, of: resource, among: known)
         default: return
         }
@@ -128,7 +130,7 @@ extension Failure {
         _ name: String, of resource: ConfigResource, among known: [String]
     ) -> Failure {
         Failure(
-            "\(resource.words) has no setting \(name)",
+            "\(resource == .allBrokers ? "brokers have" : "\(resource.words) has") no setting \(name)",
             advice: (nearest(to: name, among: known).map { "Did you mean \($0)? " } ?? "")
                 + "`strom config describe` shows all settings.")
     }
