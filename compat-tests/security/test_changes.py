@@ -71,7 +71,7 @@ def test_changed_logins_hold_and_can_be_taken_back() -> None:
         for change in "ssl.client.auht=required", "Listener.name.ssl.ssl.client.auth=required":
             done = strom("config", "set", "--broker", "all", change, *reach)
             assert done.returncode == 1 and "would have no effect" in done.stderr, done
-        succeeds("config", "set", "--broker", "all", "my.plugin=1", *reach)
+        succeeds("kafka-configs", "--alter", "--broker-defaults", "--add-config", "my.plugin=1", *reach)
 
 
 def test_the_status_tells_of_a_provider_without_keys() -> None:

@@ -3,6 +3,8 @@
 from pathlib import Path
 
 import pytest
+from conformance.lib.broker import connect
+from conformance.lib.cluster import configure
 from lib.commands import run, strom
 from lib.strom import NotReady
 from security.scram import own_login
@@ -45,7 +47,9 @@ def test_a_value_from_the_network_is_never_resolved(broker_with, tmp_path):
     (tmp_path / "secret").write_text("12345")
     broker, reference = broker_with(PROVIDERS), f"${{dir:{tmp_path}:secret}}"
     assert "as its text" in run(broker, "config", "set", "--broker", "all", f"metric.reporters={reference}", code=1).stderr
-    strom(broker, "config", "set", "--broker", "all", *PROVIDERS, f"plugin.secret={reference}")
+    with connect(to=broker.bootstrap) as connection:
+        for setting in *PROVIDERS, f"plugin.secret={reference}":
+            configure(connection, *setting.split("=", 1))
     assert "12345" not in run(broker, "config", "set", "--broker", "all", f"message.max.bytes={reference}", code=1).stderr
     broker.restart()
     broker.end()

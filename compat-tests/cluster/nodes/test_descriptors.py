@@ -97,7 +97,7 @@ def test_paused_consumer() -> None:
             paused[name].send("Fetch", 11, fetch_of(name, range(12)))
             paused[name].socket.recv(1, socket.MSG_PEEK)
         strom(node, "topic", "delete", "deleted")
-        strom(node, "config", "set", "--topic", "expired", "retention.ms=1")
+        strom(node, "config", "set", "--yes", "--topic", "expired", "retention.ms=1")
         until(lambda: len(list(Path(node.data).glob(f"[dek]*/{0:020}.log*"))) == 12, "only `kept` has its segments")
         until(lambda: not deleted_files(node), "the broker closes the deleted segments")
         assert node.says("its unread replies keep deleted files")

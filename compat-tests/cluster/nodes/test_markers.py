@@ -106,7 +106,7 @@ def test_compacted_by_lost_records(cluster_of) -> None:
 
     for name in names:
         await_state(first, name, second.node, [second, third])
-        strom("config", "set", "--topic", name, "cleanup.policy=compact", "min.cleanable.dirty.ratio=0", "segment.ms=1", "-b", first.bootstrap)
+        strom("config", "set", "--yes", "--topic", name, "cleanup.policy=compact", "min.cleanable.dirty.ratio=0", "segment.ms=1", "-b", first.bootstrap)
         put(name, "newer", "older")
         put(name, "kept", "kept")
     # The third node gets the transaction's record and a closed segment behind it, but no marker.

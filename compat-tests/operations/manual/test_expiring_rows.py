@@ -23,7 +23,7 @@ def test_the_one_row_of_a_table_with_several_partitions_expires() -> None:
         shell.run(Command("strom serve 2> strom.log &", ["strom ready"]))
         for command in create, produce, get:
             page.check(shell, command)
-        shell.run(Command(f"strom config set --topic sessions {EXPIRY}=2000"))
+        shell.run(Command(f"strom config set --topic sessions {EXPIRY}=2000 --yes"))
         page.check(shell, missing)
         # The partitions take turns in being looked at first, so each expiry finds the empty ones in another order.
         for _ in range(3):

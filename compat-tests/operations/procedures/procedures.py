@@ -260,7 +260,7 @@ def go_on_without_disk(operator: Operator, machine: Machine) -> None:
         lambda problem: problem["node"] == machine.number and problem.get("kind") == "disk")
     operator.load.await_writes()
     with operator.console.avoiding(machine):
-        operator.console.do(f"config set --topic {operator.load.table.topic} retention.ms={operator.random.randrange(1 << 40)}")
+        operator.console.do(f"config set --topic {operator.load.table.topic} message.timestamp.before.max.ms={operator.random.randrange(1 << 40, 1 << 41)}")
 
 
 def second_directory(operator: Operator) -> None:

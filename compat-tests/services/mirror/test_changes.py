@@ -69,7 +69,7 @@ def test_copied_settings():
 def test_compacted_start():
     """The copy begins where the partition does, though compaction has removed the first records."""
     with pair("log.cleaner.backoff.ms=100") as (source, target):
-        strom("config", "set", "--topic", "t", "cleanup.policy=compact", "segment.ms=100",
+        strom("config", "set", "--yes", "--topic", "t", "cleanup.policy=compact", "segment.ms=100",
               "min.cleanable.dirty.ratio=0", to=source)
 
         def is_compacted():

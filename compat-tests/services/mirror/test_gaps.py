@@ -87,7 +87,7 @@ def test_compaction_and_retention_replace_no_records(broker_with, target):
         producer.produce("t", f"first-{key}", key=key)
     producer.flush()
     copy(source, target)
-    strom(source, "config", "set", "--topic", "t", "cleanup.policy=compact,delete", "segment.ms=100", "min.cleanable.dirty.ratio=0")
+    strom(source, "config", "set", "--yes", "--topic", "t", "cleanup.policy=compact,delete", "segment.ms=100", "min.cleanable.dirty.ratio=0")
 
     def is_compacted():
         write(source.bootstrap, 1)

@@ -18,7 +18,7 @@ def source(broker_with):
 
 
 def configure(broker, *settings):
-    strom(broker, "config", "set", "--topic", "t", *settings)
+    strom(broker, "config", "set", "--yes", "--topic", "t", *settings)
 
 
 def compact(broker, until_gone):

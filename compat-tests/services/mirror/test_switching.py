@@ -107,12 +107,12 @@ def test_a_consumer_that_is_left_behind_loses_its_partitions(api, standby, proto
 
 
 def test_a_copy_that_lacks_the_first_records_refuses_the_switch(api, standby):
-    strom(standby, "config", "set", "--topic", "t", "retention.ms=1")
+    strom(standby, "config", "set", "--yes", "--topic", "t", "retention.ms=1")
     standby.settings.append("log.retention.check.interval.ms=100")
     standby.restart()
     until(lambda: edges(standby.bootstrap) == (1, 1), "the retention", 60)
     assert "has deleted records" in switch(api.broker, standby, "--accept-gaps", code=1)
-    strom(api.broker, "config", "set", "--topic", "t", "retention.ms=1")
+    strom(api.broker, "config", "set", "--yes", "--topic", "t", "retention.ms=1")
     switch(api.broker, standby)
 
 

@@ -3,6 +3,7 @@
 import json
 from pathlib import Path
 
+from lib import commands
 from lib.commands import strom
 from lib.strom import Broker
 
@@ -55,12 +56,15 @@ def test_export_and_import() -> None:
         path.write_text(exported.replace('"WRITEREAD"', '"NEVER"'))
         assert "goes on from here" in command(new, "import", str(path), code=1)
         path.write_text(json.dumps(json.loads(exported), indent=2, ensure_ascii=False), encoding="utf-16", newline="\r\n")
-        assert command(new, "import", str(path)) == "2 versions imported, 4 already there\n"
+        # Version 9 cannot be parsed.
+        imported = commands.run("schema", "import", str(path), "--registry", f"http://{address(new)}", code=1)
+        assert imported.stdout == "2 versions imported, 4 already there\n"
         assert command(new, "export") == exported
         for route in ["/schemas?deleted=true&subjectPrefix=:*:", "/subjects/nickname/versions/1", "/config/:.test:a", "/mode/:.test:", "/mode"]:
             assert done(new, "GET", route) == done(old, "GET", route), route
         assert done(new, "GET", "/schemas/ids/7")["schema"] == MAPPED
-        assert json.loads(command(new, "import", str(path), "--json")) == {"new": 0, "present": 6, "steps": []}
+        again = commands.run("schema", "import", str(path), "--json", "--registry", f"http://{address(new)}", code=1)
+        assert json.loads(again.stdout) == {"new": 0, "present": 6, "steps": []}
 
         assert register(new, "second") == register(old, "first") == highest + 1
         register(old, "second")

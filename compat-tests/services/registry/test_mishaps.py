@@ -70,7 +70,7 @@ def test_changed_settings(broker_with):
     old, admin = register(broker, "old"), AdminClient({"bootstrap.servers": broker.bootstrap, "log_level": 0})
 
     def change(setting):
-        strom("config", "set", "--topic", "_schemas", setting, "-b", broker.bootstrap)
+        strom("config", "set", "--yes", "--topic", "_schemas", setting, "-b", broker.bootstrap)
 
     assert "one partition" in str(admin.create_partitions([NewPartitions("_schemas", 2)])["_schemas"].exception(20))
     change("cleanup.policy=delete")

@@ -205,7 +205,7 @@ def compaction(trial: Trial) -> None:
     trial.produce()
     trial.command("produce", trial.topic, "--whole", "--key", "last", "--file", "/dev/null")
     with trial.timed():
-        trial.command("config", "set", "--topic", trial.topic, "cleanup.policy=compact")
+        trial.command("config", "set", "--yes", "--topic", trial.topic, "cleanup.policy=compact")
         trial.until(lambda: trial.api.send("GET", f"/topics/{trial.topic}/records", limit=1)[1]["records"][0]["offset"] == trial.count, "compaction")
     check(from_json(trial.command("consume", trial.topic, "--count", trial.count)), trial.orders.table)
 
@@ -267,7 +267,7 @@ def merge_expiry(trial: Trial) -> None:
     trial.produce(topic=f"{trial.topic}__in")
     await_merge(trial)
     with trial.timed():
-        trial.command("config", "set", "--topic", trial.topic, "strom.merge.expiry.ms=1000")
+        trial.command("config", "set", "--yes", "--topic", trial.topic, "strom.merge.expiry.ms=1000")
         trial.until(lambda: metric(trial, "strom_merge_expired_rows_total") == trial.count, "the expiry")
     assert trial.api.send("GET", f"/topics/{trial.topic}/keys/{trial.orders.all[0].id}")[0] == 404, "a row has stayed"
 

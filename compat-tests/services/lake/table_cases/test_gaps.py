@@ -90,7 +90,7 @@ def test_no_gap_ends_a_topic_that_is_deleted_under_its_producers():
 def test_no_gap_hides_the_keys_that_have_moved(broker):
     create(broker, "t", *TEXTS, partitions=1)
     write(broker, "stays:1 deleted:1 up\x1bdated:1")
-    assert "keep their old rows" in run(broker, "topic", "alter", "t", "--partitions", "2", code=0).stderr
+    assert "keep their old rows" in run(broker, "topic", "alter", "--yes", "t", "--partitions", "2", code=0).stderr
     write(broker, "deleted: up\x1bdated:2 new:1", 1)
     for (told,) in (strom(broker, "lake", "verify", "t", code=1), strom(broker, "lake", "status", "t")):
         keys = [(key["key"], key["partition"], key["offset"], key["newerPartition"]) for key in told["splitKeys"]]
@@ -156,7 +156,7 @@ def test_no_gap_is_hidden_from_a_follower(broker):
     put("b", 3)
     _, current = read(lagging)
     put("c", 0)
-    strom(broker, "config", "set", "--topic", "t", "strom.lake.retention.ms=86400000")
+    strom(broker, "config", "set", "--yes", "--topic", "t", "strom.lake.retention.ms=86400000")
     until(lambda: strom(broker, "lake", "flush", "t") and status(broker, "t")["rows"] == 1, "retention", 60, pause=0.2)
     assert read(current)[0] == read(None)[0] == ["c"]
     values, current = read(missed(lagging, "1 rows of t have expired"))

@@ -264,7 +264,7 @@ def test_an_erasure_deletes_expired_rows_only_on_request(shop, tmp_path):
     shop.producer.produce("t", b"old", timestamp=1000)
     put(shop, "new", SECRET)
     copied(shop, tmp_path)
-    strom(shop.broker, "config", "set", "--topic", "t", "strom.lake.retention.ms=86400000")
+    strom(shop.broker, "config", "set", "--yes", "--topic", "t", "strom.lake.retention.ms=86400000")
     until(lambda: strom(shop.broker, "lake", "flush", "t") and status(shop.broker, "t")["rows"] == 2, "retention", 60, pause=0.2)
     assert not copied(shop, tmp_path, "--delete-expired") and len(values(tmp_path)) == 3
     erase(shop)

@@ -87,7 +87,7 @@ def test_a_broken_store_stops_no_producer(seed):
         assert page['strom_lake_lag_offsets{topic="orders"}'] >= len(expected) - 40, page
 
         for topic in ("orders", "plain"):
-            strom(broker, "config", "set", "--topic", topic, "retention.ms=1")
+            strom(broker, "config", "set", "--yes", "--topic", topic, "retention.ms=1")
         until(lambda: min(starts("plain")) > 0, "retention deletes the records of a topic without a table", 60, pause=0.2)
         assert all(start <= offset + 1 for start, offset in zip(starts("orders"), done)), starts("orders")
         strom(broker, "config", "delete", "--topic", "orders", "retention.ms")

@@ -51,7 +51,7 @@ def test_operated_upserts_move_with_their_partitions(s3):
             for pairs in ("a:1 b:1 c:1 d:1", "a:2"):
                 write(first, pairs)
             assert indexes_of(cluster.node(2))
-            strom(first, "topic", "alter", "t", "--partitions", "2")
+            strom(first, "topic", "alter", "--yes", "t", "--partitions", "2")
             until(lambda: [strom(first, "topic", "reassign", "t:0,1", "--to", "3")], "the move", 60)
             all_see([[3], [3]])
             write(first, "a:3 c: e:3 f:3 g:3", 1)

@@ -181,7 +181,7 @@ def test_upserts_and_their_histories_end_together(broker):
     create(broker, "t", *TEXTS)
     write(broker, "a:1 b:1 a:2", flushes=False)
     assert lake.read(f"http://{broker.admin}", "t__binlog").num_rows == 3
-    strom(broker, "config", "set", "--topic", "t", "strom.lake.retention.ms=1", "strom.lake.snapshot.retention.ms=1", OFTEN)
+    strom(broker, "config", "set", "--yes", "--topic", "t", "strom.lake.retention.ms=1", "strom.lake.snapshot.retention.ms=1", OFTEN)
     until(lambda: [(told["rows"], told["snapshots"]) for told in strom(broker, "lake", "status")] == [(2, 1), (0, 1), (0, 1)], "retention", 60, pause=0.2)
     folder = pathlib.Path(folder_of(broker, "t"))
     strom(broker, "topic", "delete", "t")

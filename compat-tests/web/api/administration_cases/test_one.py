@@ -280,7 +280,8 @@ def test_a_preview_counts_what_settings_would_delete(api: Api) -> None:
     for topic in "aging", "aging-kept":
         fill(api, topic, 6, size=1000, start=HOUR_AGO)
         fill(api, topic, 4, size=1000)
-    assert losses("topics/aging", "retention.ms", "86400000") == losses("topics/aging-kept", "retention.ms", "1") == []
+    assert losses("topics/aging", "retention.ms", "86400000") == []
+    assert "would delete nothing" in api.post("/topics/aging-kept/configs/preview", {"configs": {"retention.ms": "1"}}, status=400)["message"]
     assert losses("topics/aging", "retention.ms", "1800000") == [("aging", "time", 6)]
     assert losses("topics/aging", "retention.bytes", "3500") == [("aging", "size", 7)]
     assert losses("topics/aging-kept", "cleanup.policy", None) == [("aging-kept", "time", 6)]

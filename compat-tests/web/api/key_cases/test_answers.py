@@ -55,7 +55,7 @@ def test_the_newest_timestamp_wins_among_partitions(api):
     assert index.get("k")["alsoIn"] == [{"partition": 1, "offset": 0, "timestamp": 1000, "deleted": False}]
     assert not table(index.find("value.n", 1)) and table(index.find("value.n", 2)) == {"k": {"n": 2}}
     assert "partitions 0, 1" in command(api, "get", "spread", "k")
-    command(api, "topic", "alter", "spread", "--partitions", "3")
+    command(api, "topic", "alter", "--yes", "spread", "--partitions", "3")
     put(api, "spread", {"k": None}, partition=2, timestamp=3000)
     assert not table(index.scan())
     status, answer = api.send("GET", "/topics/spread/keys/k")

@@ -98,7 +98,7 @@ def test_retention_and_deletion_take_keys_away(api):
     index = indexed(api, "short", 1, "key", "segment.ms=100")
     put(api, "short", VALUES)
     assert index.get("k1")
-    command(api, "config", "set", "--topic", "short", "retention.ms=1")
+    command(api, "config", "set", "--yes", "--topic", "short", "retention.ms=1")
     until(lambda: not read_all(api, "/topics/short/records"), "retention")
     assert index.get("k1") is None and not table(index.scan())
     command(api, "config", "delete", "--topic", "short", "retention.ms")

@@ -22,7 +22,7 @@ def test_only_a_transaction_that_is_not_prepared_is_aborted_in_one_partition(api
 
 
 def hide(api, verb, *ids):
-    strom(api.broker, "acl", verb, "--deny-principal", "User:ANONYMOUS", "--operation", "describe", "--transactional-id", *ids)
+    strom(api.broker, "acl", verb, "--yes", "--deny-principal", "User:ANONYMOUS", "--operation", "describe", "--transactional-id", *ids)
 
 
 def test_a_transaction_that_its_user_may_not_see_is_neither_hanging_nor_absent(api):
@@ -45,7 +45,7 @@ def test_a_user_who_cannot_rule_out_hidden_transactions_is_told_so(api):
         strom(api.broker, "acl", "add", "--allow-principal", "User:*", "--operation", "all", *resource)
         strom(api.broker, "acl", "add", *denial)
         done = run(api.broker, "txn", "abort", "--prefix", "unsure", code=1)
-        strom(api.broker, "acl", "remove", *denial)
+        strom(api.broker, "acl", "remove", "--yes", *denial)
         assert done.stdout == "" and "may stay open" in done.stderr and f"needs DESCRIBE on {lack}." in done.stderr
 
 

@@ -70,7 +70,7 @@ class Events(ABC):
 
     def revoke(self, acl: str) -> None:
         """Takes away a permission that was granted, or one operation of "producer" or "consumer"."""
-        (deleted,) = self._reach().run(["acl", "delete", *acl_options(acl)])
+        (deleted,) = self._reach().run(["acl", "delete", "--yes", *acl_options(acl)])
         if not deleted:
             raise BrokerError(f"`{acl}` cannot be revoked, because no such permission was granted.")
 

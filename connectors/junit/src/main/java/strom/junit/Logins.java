@@ -42,7 +42,8 @@ final class Logins {
                             + " \"ann write topic=orders\", and not: "
                             + acl);
         }
-        List<String> words = new ArrayList<>(List.of("acl", verb, "--allow=" + parts.get(0)));
+        List<String> words = new ArrayList<>(List.of("acl", verb, "--yes"));
+        words.add("--allow=" + parts.get(0));
         words.add(
                 (parts.get(1).matches("producer|consumer") ? "--" : "--operation=") + parts.get(1));
         parts.subList(2, parts.size()).forEach(resource -> words.add("--" + resource));
