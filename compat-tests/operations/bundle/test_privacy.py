@@ -67,7 +67,7 @@ def world() -> Iterator[World]:
 
 def test_no_secret_and_no_record_is_in_the_archive(world: World) -> None:
     world.admin("user", "add", "carol", text="planted-scram\n")
-    world.admin("config", "set", "--broker", "1", "other.plugin.token=planted-dynamic")
+    world.admin("kafka-configs", "--alter", "--broker", "1", "--add-config", "other.plugin.token=planted-dynamic")
     world.admin("topic", "create", "orders", "-c", "cleanup.policy=compact")
     world.admin("produce", "orders", "-K", ":", "-H", "h=planted-header", text="planted-record-key:planted-value\n")
     world.admin("produce", "orders", text="planted-value-without-a-key\n", code=1)

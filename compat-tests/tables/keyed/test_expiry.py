@@ -154,7 +154,8 @@ def test_a_shorter_expiry_is_a_loss_for_apply_and_the_preview(api, tmp_path):
     (file := tmp_path / "cluster.yaml").write_text(exported.replace(str(DAY), "5000"))
     assert "deletes the rows of declared that do not change for 5000 ms" in said(api.broker, "apply", str(file), succeeds=False)
     previews = [api.post("/topics/declared/configs/preview", {"configs": {NAME: value}}) for value in ("5000", str(2 * DAY), "-1")]
-    assert previews == [[{"topic": "declared", "cause": "expiry", "records": 1, "total": 1}], [], []]
+    text = "deletes the rows of declared that do not change for 5000 ms (up to 1 of 1 row)"
+    assert previews == [[{"topic": "declared", "cause": "expiry", "records": 1, "total": 1, "text": text}], [], []]
 
 
 def test_a_replaced_table_keeps_its_expiry(api):
