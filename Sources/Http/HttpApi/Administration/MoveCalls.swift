@@ -84,7 +84,14 @@ enum MoveCalls {
             throw ApiError(
                 409, "no partition is moving", advice: "Give the rate when you start the moves.")
         }
-        let brokers: Set<Int32> = try watch.throttle(targets, to: rate, for: call) { [] }.brokers
+        let throttle: MoveThrottle = MoveThrottle(client: call.client)
+        // Whoever has throttled the moves ends that too, and alone knows the earlier rates.
+        let isThrottled: Bool = Set(try throttle.listingTopics()).isSuperset(
+            of: targets.keys.map(\.topic))
+        let brokers: Set<Int32> =
+            try isThrottled
+            ? throttle.limit(targets, to: rate)
+            : watch.throttle(targets, to: rate, for: call) { [] }.brokers
         return .object([("brokers", JSON(ids: brokers.sorted())), ("warning", .null)])
     }
 

@@ -18,7 +18,8 @@ struct Apply: ParsableCommand {
 
             Inside the scope of a file, it also revokes permissions and resets settings.
             Only --prune deletes topics and users. It never takes your own access, the
-            topics that a file excludes, or those of a stream application whose group exists.
+            topics that a file excludes, or those of a stream application whose group
+            exists.
 
             The exit code is 2 if something is left that only another command can do, such
             as copying a mirror's topic.

@@ -25,6 +25,10 @@ struct BrokerSettingsTests {
         var used = Set(topics.map(\.name) + topics.flatMap { $0.synonyms.map(\.name) })
         // The configuration itself uses it, to leave out these listeners.
         used.insert("controller.listener.names")
+        // TopicPolicy puts these names together from their parts.
+        for bound in ["partitions", "replicas", "retention.ms"] {
+            used.formUnion(["strom.topic.min.\(bound)", "strom.topic.max.\(bound)"])
+        }
         for row in BrokerSettings.all + TopicSettings.all
         where !row.summary.hasPrefix("Not supported") {
             let hasEffect = used.contains(row.name) || read.contains(row.name)

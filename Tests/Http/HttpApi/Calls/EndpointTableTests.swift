@@ -58,6 +58,7 @@ import Testing
             "topics/{topic}/lookups", "topics/{topic}/places", "topics/{topic}/barrier",
             "topics/{topic}/rows/preview", "topics/{topic}/file/preview",
             "topics/{topic}/records/search", "topics/{topic}/partitions/{partition}/rows",
+            "topics/{topic}/partitions/preview", "acls/delete/preview",
         ]
         let expected =
             all.filter { $0.method == "GET" }.map(\.name) + harmless.map { "POST /api/v1/\($0)" }

@@ -119,3 +119,5 @@ def test_a_file_changes_the_number_of_replicas(cluster_of):
     strom(cluster, "apply", "-", "--yes", text=text % (2, 1))
     until(lambda: strom(cluster, "diff", "-", text=text % (2, 1)), "the replicas have changed")
     assert strom(cluster, "consume", "a") == "tea\n"
+    strom(cluster, "apply", "-", text="brokers: {strom.topic.max.replicas: 1}")
+    assert "at most 1" in strom(cluster, "topic", "create", "c", "--replicas", "2", code=1)

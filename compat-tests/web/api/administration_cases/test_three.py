@@ -123,7 +123,7 @@ def test_a_throttle_ends_with_its_moves_and_gives_the_earlier_rate_back(cluster)
     api.patch(f"/brokers/{home}/configs", {"configs": {"leader.replication.throttled.rate": "777"}})
     until(lambda: column(api.get("/moves")["throttles"], "bytesPerSecond") == [777], "the operator's rate")
     api.post("/moves", slowly)
-    api.put("/moves/throttle", {"bytesPerSecond": 2**63 - 1})
+    Api(cluster.node(2), api.login).put("/moves/throttle", {"bytesPerSecond": 2**63 - 1})
     until(lambda: api.get("/topics/large")["configs"] == {}, "the move ends", 90)
     until(lambda: column(api.get("/moves")["throttles"], "bytesPerSecond") == [777], "only that rate is left")
     assert "still has a throttle" in api.get("/moves")["warning"]
