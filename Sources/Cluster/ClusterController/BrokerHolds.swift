@@ -75,18 +75,20 @@ struct BrokerHolds: Sendable {
 
     /// The verdict on a broker after the latest testimony; nil if there is none.
     ///
-    /// While the controller hears the broker, an accusation must stand for another timeout: the broker may only be
-    /// busy, and reports may have waited while the controller stood still.
+    /// While the controller hears the broker, an accusation must stand for another timeout and a half. The broker may
+    /// only be busy, the witnesses may have counted time in which their fetches waited for records, and reports may
+    /// have waited while the controller stood still. A broker whose session has ended is left to the fencing.
     func verdict(
-        on id: Int32, after testimony: Testimony, in image: MetadataImage,
+        on id: Int32, hasSession: Bool, after testimony: Testimony, in image: MetadataImage,
         by settings: MembershipConfiguration, at now: Instant
     ) -> Verdict? {
         guard image.canHoldOut, let timeoutMs = settings.silenceTimeoutMs else { return nil }
         if let accusedMs = accusedSince[id].map({ now.milliseconds(since: $0) }),
-            accusedMs >= timeoutMs || testimony.silentToController.contains(id)
+            accusedMs >= timeoutMs + timeoutMs / 2 || testimony.silentToController.contains(id)
         {
             return Verdict(
-                reason: .silent, hasOutlastedSession: accusedMs >= settings.sessionTimeoutMs)
+                reason: .silent,
+                hasOutlastedSession: hasSession && accusedMs >= settings.sessionTimeoutMs)
         }
         // A new controller ends no hold before the witnesses have told it what they know.
         let unheard: Int =

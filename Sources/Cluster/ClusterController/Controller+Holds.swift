@@ -33,15 +33,22 @@ extension Controller {
         var changes: [(broker: Int32, reason: HoldReason?)] = []
         _ = try decideInPieces(now: now) { draft in
             var verdicts: [(Int32, BrokerHolds.Verdict)] = []
+            let sessions: BrokerSessions = sessions.withLock { $0 }
+            let membership: MembershipConfiguration = draft.configuration.membership
             let unable: Set<Int32> = holds.withLock { holds in
                 let testimony: Testimony = holds.takeTestimony(
                     in: draft.image, controller: draft.configuration.nodeID, silent: silent,
                     at: instant)
                 for broker in draft.image.brokers.values.sorted(by: { $0.id < $1.id })
                 where !broker.isFenced {
+                    let hasSession: Bool =
+                        broker.id == draft.configuration.nodeID
+                        || sessions.isAlive(
+                            broker.id, epoch: broker.epoch, at: instant,
+                            timeoutMs: membership.sessionTimeoutMs)
                     let verdict: BrokerHolds.Verdict? = holds.verdict(
-                        on: broker.id, after: testimony, in: draft.image,
-                        by: draft.configuration.membership, at: instant)
+                        on: broker.id, hasSession: hasSession, after: testimony, in: draft.image,
+                        by: membership, at: instant)
                     let reason: HoldReason? = holds.reason(
                         for: broker, after: verdict?.reason,
                         isSilent: testimony.silentToController.contains(broker.id), at: instant)

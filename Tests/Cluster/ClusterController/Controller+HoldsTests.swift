@@ -75,17 +75,17 @@ import Testing
         #expect(world.controller.accusedBrokers.isEmpty)
     }
 
-    @Test func `two brokers suffice as witnesses when they have stood by it for the timeout`()
+    @Test func `two brokers suffice as witnesses when they have stood by it for 1500 ms`()
         throws
     {
         let world = try MemberWorld(brokers: 1...4)
         try world.create("t", on: [[3, 2, 4]])
         let report = PeerReport(silent: [3])
         try review(world, [2: report, 4: report])
-        world.milliseconds += 999
+        world.milliseconds += 1499
         try review(world, [2: PeerReport(), 4: PeerReport()])
         try review(world, [2: report, 4: report])
-        world.milliseconds += 999
+        world.milliseconds += 1499
         try review(world)
         #expect(world.leaders("t") == [3])
         world.milliseconds += 1
@@ -109,7 +109,7 @@ import Testing
             try review(
                 world, silent: suspect == 1 ? all : [],
                 [suspect: PeerReport(silent: all), 3: PeerReport(silent: [suspect, 4])])
-            world.milliseconds += 1000
+            world.milliseconds += 1500
         }
         #expect(world.image.brokers.filter { $1.heldOut != nil }.map(\.key) == [suspect])
         #expect(sets(world) == [[3, 4]])
@@ -123,12 +123,25 @@ import Testing
         try change(world) { $0.hasLeaderAcks = true }
         try silence(3, in: world)
         world.milliseconds += 8999
+        _ = try world.beat(3)
         try silence(3, in: world)
         #expect(["t", "pairs", "alone"].flatMap(world.leaders) == [3, 3, 1, 3])
         world.milliseconds += 1
         try silence(3, in: world)
         #expect(["t", "pairs", "alone"].flatMap(world.leaders) == [2, 1, 1, 3])
         #expect(world.image.topics["pairs"]?.partitions.map(\.isr) == [[1], [1, 3]])
+    }
+
+    @Test func `a leader whose heartbeats have stopped too is left to the fencing`() throws {
+        let world = try MemberWorld(brokers: 1...3)
+        try world.create("pair", on: [[3, 1]])
+        world.milliseconds += 1000
+        try silence(3, in: world)
+        world.milliseconds += 9000
+        try silence(3, in: world)
+        #expect(world.leaders("pair") == [3])
+        #expect(try world.controller.fenceSilentBrokers(at: world.instant, now: world.now) == [3])
+        #expect(world.leaders("pair") == [1])
     }
 
     @Test func `a member that is silent too does not count for the floor`() throws {

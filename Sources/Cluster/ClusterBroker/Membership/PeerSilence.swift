@@ -10,8 +10,9 @@ import Syscalls
 ///
 /// A leader from which this node copies *owes an answer*, and only an answer shows that it serves: a broker that nobody
 /// can reach, or whose event loops hang, still sends its own fetches. Those excuse it for twice the timeout, because a
-/// broker that is merely busy looks the same at first. A verdict takes two witnesses, and a broker may have only one
-/// follower. So one that a broker accuses owes the controller an answer too, and one that the controller accuses owes all brokers one.
+/// broker that is merely busy looks the same at first, but they end no silence. A verdict takes two witnesses, and a
+/// broker may have only one follower. So one that a broker accuses owes the controller an answer too, and one that the
+/// controller accuses owes all brokers one.
 struct PeerSilence: Sendable {
     private struct Peer {
         /// Its registration when the rounds began.
@@ -96,7 +97,7 @@ struct PeerSilence: Sendable {
             return note(answerOf: id, at: now)
         }
         peer.fetchedAt = now
-        if now.milliseconds(since: owingSince) < excuseMs {
+        if peer.rounds <= maxRounds, now.milliseconds(since: owingSince) < excuseMs {
             peer.epoch = nil
             peer.rounds = 0
             peer.due = now.advanced(byMilliseconds: Self.overdueMs)

@@ -95,6 +95,13 @@ import Testing
         #expect(witness.peers.unanswering.isEmpty)
     }
 
+    @Test func `a silent broker that is accused does not clear itself by beginning to fetch`() {
+        var witness = Witness()
+        witness.pass(1200)
+        witness.passWithFetches(500, following: [], accused: [2])
+        #expect(witness.peers.silent == [2])
+    }
+
     @Test func `a broker that was fenced owes no answer`() {
         var witness = Witness()
         witness.passWithFetches(5000, following: [2])
