@@ -125,10 +125,7 @@ package final class ClientOptions: ParsableArguments {
 
     /// Announces the cluster if one of these settings can delete records.
     package func announceCluster(ifChanging settings: [String]) throws(Failure) {
-        guard
-            settings.contains(where: { $0.contains("retention") || $0.contains("cleanup.policy") })
-        else { return }
-        try announceCluster()
+        if settings.contains(where: RecordLoss.depends) { try announceCluster() }
     }
 
     /// A client that writes records.

@@ -42,5 +42,7 @@ def test_an_acl_that_opens_the_cluster_and_settings_that_cannot_be_read_are_foun
     found = {each["finding"]: each["command"] for each in findings(broker)}
     assert any("were not checked" in finding for finding in found), found
     (command,) = [command for finding, command in found.items() if "every user may alter" in finding]
-    subprocess.run([binary(), *shlex.split(command)[1:], "--yes"], check=True)
+    for step in command.replace("${ADMIN:?}", "ANONYMOUS").split(" && "):
+        subprocess.run([binary(), *shlex.split(step)[1:], "--yes"], check=True)
     assert not any("every user may alter" in each["finding"] for each in findings(broker))
+    assert "User:ANONYMOUS" in strom(broker, "acl", "list", "--cluster")

@@ -127,7 +127,7 @@ def test_a_merged_table_stays_keyed_with_the_mode_append(api):
 
 def test_the_mode_append_on_a_compacted_topic_warns(api):
     assert "each of its records is a row" in run(api.broker, "topic", "create", "appended", "--config", COMPACT, "--config", "strom.lake.mode=append", code=0).stderr
-    assert run(api.broker, "config", "set", "--topic", "appended", "strom.lake.mode=auto", code=0).stderr == ""
+    assert run(api.broker, "config", "set", "--topic", "appended", "strom.lake.mode=auto", code=0).stderr.count("\n") == 1
     assert "each of its records is a row" in run(api.broker, "config", "set", "--topic", "appended", "strom.lake.mode=append", code=0).stderr
 
 

@@ -120,7 +120,7 @@ def test_a_topic_is_created_changed_and_deleted(site, tab):
     tab.click("Delete topic")
     tab.fill({confirm: "short"})
     tab.click("Delete")
-    tab.sees("short-lived and 2 records", "Nothing was changed")
+    tab.sees("short-lived with all its records (up to 2 records)", "Nothing was changed")
     tab.fill({confirm: "short-lived"})
     tab.finish("Delete")
     tab.open("topics/short-lived")
@@ -183,7 +183,9 @@ def test_a_group_shows_its_lag_and_trend_and_is_deleted(site, tab):
     tab.sees("rising")
     tab.page.reload()
     tab.sees("rising")
-    tab.submit("Delete", {}, "Delete")
+    tab.click("Delete", "Delete")
+    tab.sees("the offsets of group late (up to 1 offset)")
+    tab.finish("Delete")
     assert site.committed("late", "slow") < 0
 
 
@@ -325,7 +327,9 @@ def test_a_proxy_that_decodes_slashes_cannot_change_what_is_named(site, tab):
     site.commit("../topics/bystander", "bystander", [0])
     tab.page.route("**/api/**", lambda route: route.fallback(url=route.request.url.replace("%2F", "/")))
     tab.open("groups/..%2Ftopics%2Fbystander")
-    tab.submit("Delete", {}, "Delete")
+    tab.click("Delete", "Delete")
+    tab.sees("up to 1 offset")
+    tab.finish("Delete")
     assert site.committed("../topics/bystander", "bystander") < 0 and len(site.read("bystander")) == 1
     tab.open("schemas/..%2Fconfig")
     tab.sees("A URL cannot hold")

@@ -9,13 +9,18 @@ import Security
 extension ApiCall {
     /// The answer of a preview: what these changes would destroy or open now.
     func preview(_ changes: [LossSurvey.Change]) throws -> JSON {
+        .array(try losses(of: changes).filter(\.isPressing).map(\.json))
+    }
+
+    /// The losses of these changes, also those that delete nothing now.
+    func losses(of changes: [LossSurvey.Change]) throws -> [Loss] {
         var survey: LossSurvey = LossSurvey(by: client)
         survey.sources = settingSources
         survey.asker = Asker(request.principal)
         survey.opensUnguarded = broker.configuration.authorization?.allowsEveryoneWithoutAcl
         survey.showsSizes = showsSizes
         survey.reserve = { try self.hold(rows: $0) }
-        return .array(try survey.losses(of: changes).joined().filter(\.isPressing).map(\.json))
+        return Array(try survey.losses(of: changes).joined())
     }
 
     /// The broker knows more than its caller may ask for, so a preview also warns of hidden topics.

@@ -23,7 +23,12 @@ enum GroupCalls {
                 .json(try commit($0))
             },
             Endpoint("POST", "/groups/{group}/delete-offsets", query: ["name"]) {
-                .json(try deleteOffsets($0))
+                .json(try deleteOffsets($0, executes: true))
+            },
+            Endpoint(
+                "POST", "/groups/{group}/delete-offsets/preview", query: ["name"], changes: false
+            ) {
+                .json(try deleteOffsets($0, executes: false))
             },
         ]
     }
@@ -117,7 +122,7 @@ enum GroupCalls {
         return .object([("group", .string(name))])
     }
 
-    private static func deleteOffsets(_ call: ApiCall) throws -> JSON {
+    private static func deleteOffsets(_ call: ApiCall, executes: Bool) throws -> JSON {
         let chosen = try call.object("topics")["topics"].given?.selections()
         let group = try call.client.describeGroup(call.subject())
         let wanted = try chosen.map { Set(try call.partitions($0)) }
@@ -125,6 +130,7 @@ enum GroupCalls {
         {
             wanted?.contains($0.place) ?? true
         }
+        guard executes else { return try call.preview([.deleteOffsets(group: group.id, offsets)]) }
         if !offsets.isEmpty {
             try call.client.deleteOffsets(offsets, of: group.id, isShare: group.isShare)
         }

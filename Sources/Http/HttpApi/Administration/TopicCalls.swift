@@ -18,6 +18,9 @@ enum TopicCalls {
             Endpoint("POST", "/topics") { .json(try create($0), status: 201) },
             Endpoint("GET", "/topics/{topic}") { .json(try describe($0)) },
             Endpoint("DELETE", "/topics/{topic}") { .json(try delete($0)) },
+            Endpoint("POST", "/topics/{topic}/delete/preview", changes: false) {
+                .json(try previewRemoval($0))
+            },
             Endpoint("POST", "/topics/{topic}/partitions") { .json(try addPartitions($0)) },
             Endpoint("POST", "/topics/{topic}/partitions/preview", changes: false) {
                 .json(try previewGrowth($0))
@@ -44,6 +47,12 @@ enum TopicCalls {
         let name = try body["topic"].name()
         let (partitions, replicas) = try size(in: body)
         let configs = try body["configs"].given?.entries().map { (key: $0, value: try $1.text()) }
+        let pairs: [(String, String)] = (configs ?? []).map { ($0.key, $0.value) }
+        if call.broker.image.topics[name] == nil,
+            let objection = call.client.idleRetention(ofNew: Dictionary(pairs) { $1 })
+        {
+            throw ApiError(400, "topic \(name): \(objection)")
+        }
         let id = try call.client.createTopic(
             name, partitions: partitions, replicas: replicas, configs: configs ?? [],
             onlyValidating: body["dryRun"].given?.flag() ?? false)
@@ -97,6 +106,12 @@ enum TopicCalls {
         return .object([("topic", .string(name)), ("warning", JSON(warning))])
     }
 
+    private static func previewRemoval(_ call: ApiCall) throws -> JSON {
+        let name: String = try call.subject()
+        try call.client.require(.delete, onTopics: [name])
+        return try call.preview([.deleteTopic(name)])
+    }
+
     private static func addPartitions(_ call: ApiCall) throws -> JSON {
         let name = try call.subject()
         let count = try call.object("partitions")["partitions"].integer(from: 1, to: maxPartitions)
@@ -144,13 +159,16 @@ enum TopicCalls {
                 throw ClientError.keptByCompaction(topic.name)
             }
         }
+        let before: [Int32: Offset] = Dictionary(steps.map { ($0.index, $1) }) { $1 }
+        let loss: Loss? = try call.losses(of: [
+            .deleteRecords(topic: call.subject(), before: before)
+        ]).first
         return .array(
-            try steps.map { partition, offset in
-                let start = try call.client.offset(
-                    .beginning, topic: partition.topic, partition: partition.index)
-                return partition.json.with([
-                    ("records", JSON(max(0, offset.rawValue - start.rawValue)))
-                ])
+            try steps.map { partition, _ in
+                guard let count = loss?.partitionCounts[partition.index] else {
+                    throw ClientError.noLeader(topic: partition.topic, partition: partition.index)
+                }
+                return partition.json.with([("records", JSON(count))])
             })
     }
 

@@ -51,12 +51,14 @@ struct AclDelete: ParsableCommand {
         try options.announceCluster()
         let client: KafkaClient = try options.client()
         if dryRun.isOn { try client.require(onCluster: .alter) }
-        let found: [Acl] = try matching(by: client)
-        try consent.obtain(for: found.map { .removeAcl($0) }, by: client, dryRun) { loss in
-            if case .denial = loss.cause { entries.areAny } else { false }
-        }
-        if dryRun.isOn, !found.isEmpty { Notice.print("these ACLs would be deleted") }
-        let deleted: [Acl] = try dryRun.isOn ? found : client.deleteAcls(matching: filters())
+        let found: [Acl]? = try matching(by: client)
+        try confirm(found, client)
+        if dryRun.isOn, found?.isEmpty == false { Notice.print("these ACLs would be deleted") }
+        // An answer covers only the ACLs that were shown. A script's filters also reach those that its broker has yet to learn.
+        let wanted: [AclFilter] =
+            try (consent.asksTerminal ? found : nil)?.map(AclFilter.init) ?? filters()
+        let deleted: [Acl] =
+            try dryRun.isOn || wanted.isEmpty ? found ?? [] : client.deleteAcls(matching: wanted)
         if !dryRun.isOn { TestingBrokers.awaitMetadata(client) }
         guard !deleted.isEmpty || options.json else {
             return try Output.print(["nothing to do: no ACL matches"])
@@ -64,12 +66,26 @@ struct AclDelete: ParsableCommand {
         try AclList.print(deleted, asJSON: options.json)
     }
 
-    /// Empty for a user who may not list ACLs; the deletion then names the permission that it needs.
-    private func matching(by client: KafkaClient) throws -> [Acl] {
+    private func confirm(_ found: [Acl]?, _ client: KafkaClient) throws {
+        guard let found else {
+            if !KafkaTool.isCalled {
+                Notice.print(
+                    "without DESCRIBE on the cluster, the command cannot tell what it would revoke or open"
+                )
+            }
+            return try consent.obtain(dryRun) { [Loss(.permission, of: "every ACL that matches")] }
+        }
+        try consent.obtain(for: found.map { .removeAcl($0) }, by: client, dryRun) { loss in
+            if case .denial = loss.cause { entries.areAny } else { false }
+        }
+    }
+
+    /// Nil for a user who may not list ACLs.
+    private func matching(by client: KafkaClient) throws -> [Acl]? {
         do {
             return Set(try filters().flatMap(client.acls)).inOrder
         } catch ClientError.refused(.clusterAuthorizationFailed, _, _) where !dryRun.isOn {
-            return []
+            return nil
         }
     }
 

@@ -21,6 +21,8 @@ struct ProductionChecklist {
     private let hasQuotas: Bool
     /// An ACL by which everybody may change the ACLs.
     private let openAcl: Acl?
+    /// Whether the cluster would be open to everybody without that ACL.
+    private let isLastAcl: Bool
     private let mayMissTopics: Bool
     private let isTesting: Bool
     /// The tables whose rows stop expiring with `strom cluster upgrade`.
@@ -46,6 +48,8 @@ struct ProductionChecklist {
             $0.principal == Acl.everybody && $0.pattern.type == .cluster && $0.permission == .allow
                 && $0.decides(about: .alter)
         }
+        isLastAcl = try LossSurvey(by: client).losses(of: openAcl.map { [.removeAcl($0)] } ?? [])
+            .joined().contains { if case .lastAcl = $0.cause { true } else { false } }
         mayMissTopics =
             inspector.mayMissTopics || topics.count < overview.topics.count { !$0.isInternal }
         growingTables =
@@ -314,9 +318,14 @@ struct ProductionChecklist {
             gap(
                 if: openAcl != nil, .failed,
                 "every user may alter the cluster, and so give themselves any right",
-                "Allow that only to administrators.",
-                run:
-                    "acl delete --allow '*' --cluster --operation \(openAcl?.operation.description.lowercased() ?? "")"
+                "Allow that only to administrators."
+                    + (isLastAcl
+                        ? " Set ADMIN to the name of one, because a cluster without any ACL is open to all."
+                        : ""),
+                run: (isLastAcl
+                    ? "acl add --allow \"${ADMIN:?}\" --cluster --operation all\(options) && strom "
+                    : "")
+                    + "acl delete --allow '*' --cluster --operation \(openAcl?.operation.description.lowercased() ?? "")"
             ),
             gap(
                 if: !hasQuotas, .doubtful, "no client has a quota",

@@ -34,6 +34,8 @@ struct GroupOffsets: ParsableCommand {
     @Flag(help: "If the group has no offset for a partition, succeed.")
     var ifExists: Bool = false
 
+    @OptionGroup var consent: LossConsent
+
     @OptionGroup var dryRun: DryRun
 
     @OptionGroup var options: ClientOptions
@@ -90,6 +92,7 @@ struct GroupOffsets: ParsableCommand {
     private func delete(
         _ offsets: [CommittedOffset], of group: GroupDescription, by client: KafkaClient
     ) throws {
+        try consent.obtain(for: [.deleteOffsets(group: name, offsets)], by: client, dryRun)
         if !offsets.isEmpty, dryRun.isOn {
             try client.require(.delete, onGroup: name)
         } else if !offsets.isEmpty {

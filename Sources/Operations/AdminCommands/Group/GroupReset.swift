@@ -80,6 +80,8 @@ struct GroupReset: ParsableCommand {
     @Flag(help: "Commit the new offsets.")
     var execute = false
 
+    @OptionGroup var consent: LossConsent
+
     @OptionGroup var dryRun: DryRun
 
     @OptionGroup var options: ClientOptions
@@ -146,6 +148,9 @@ struct GroupReset: ParsableCommand {
             if dryRun.isOn, !KafkaTool.isCalled {
                 try client.require(.read, onGroup: name)
                 try client.require(.read, onTopics: Set(steps.map(\.partition.topic)).sorted())
+            }
+            if execute || dryRun.isOn {
+                try consent.obtain(for: [.resetOffsets(group: name, steps)], by: client, dryRun)
             }
             if execute { try reset.commit(steps) }
             if options.json {

@@ -57,6 +57,8 @@ struct LakeDelete: ParsableCommand {
             valueName: "duration"), transform: LengthOfTime.inSeconds)
     var grace: LengthOfTime?
 
+    @OptionGroup var consent: LossConsent
+
     @OptionGroup var dryRun: DryRun
 
     @OptionGroup var options: ClientOptions
@@ -79,12 +81,23 @@ struct LakeDelete: ParsableCommand {
         if !dryRun.isOn { try options.announceCluster() }
         let client = try LakeClient(options)
         guard let status = try client.status(of: table) else { throw Failure.noTable(table) }
-        let lack: String? = try flush(status, by: client)
+        var lack: String? = try flush(status, by: client)
         var deletion: AskLakeRequest.Deletion = .init(
             id: Self.newID(), condition: condition, nowMs: Timestamp.now().rawValue,
             keyFormat: keyFormat?.rawValue ?? "", graceMs: grace?.milliseconds ?? 3_600_000,
-            isDryRun: dryRun.isOn)
-        var reports = try client.delete(deletion, from: table)
+            isDryRun: true)
+        var reports: [AskLakeResponse.Deletions] = []
+        try consent.obtain(dryRun) {
+            reports = try client.delete(deletion, from: table)
+            return reports.map { Loss(.erasure, of: $0.table, count: $0.rows + $0.hiddenRows) }
+        }
+        if !dryRun.isOn || reports.isEmpty {
+            // Records may have arrived while the question was open.
+            if consent.asksTerminal { lack = try flush(status, by: client) }
+            deletion.id = Self.newID()
+            deletion.isDryRun = dryRun.isOn
+            reports = try client.delete(deletion, from: table)
+        }
         for (index, report) in reports.enumerated() where report.undecodedRows > 0 {
             reports[index].problems.append(
                 "\(Count.of(Int(report.undecodedRows), "row")) could not be decoded, and may match; "

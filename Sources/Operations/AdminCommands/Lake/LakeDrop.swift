@@ -31,8 +31,7 @@ struct LakeDrop: ParsableCommand {
     @Flag(help: "If a table does not exist, succeed.")
     var ifExists = false
 
-    @Flag(help: "Do not ask on a terminal after a warning.")
-    var yes = false
+    @OptionGroup var consent: LossConsent
 
     @OptionGroup var options: ClientOptions
 
@@ -46,7 +45,8 @@ struct LakeDrop: ParsableCommand {
                 return try Output.print(options.json ? [] : ["\(name): does not exist"])
             }
             try report.requireUnfilled()
-            try confirm(report)
+            warn(of: report)
+            try consent.obtain(for: [.dropLakeTable(report)], by: client.client, dryRun)
             // If the table is already gone, an earlier attempt has dropped it and its response was lost.
             if !dryRun.isOn { _ = try client.ask(.drop, about: name) }
             dropped.append(report.json)
@@ -56,11 +56,9 @@ struct LakeDrop: ParsableCommand {
         }
     }
 
-    /// Warns of what the user may not expect, and asks on a terminal if rows may be lost by that.
-    private func confirm(_ report: TableReport) throws {
-        let mayBeShared: Bool =
-            report.mayBeShared && report.outsideName == nil && report.state != "inherited"
-        if mayBeShared {
+    /// Warns of what the user may not expect.
+    private func warn(of report: TableReport) {
+        if report.mayBeShared, report.ownsFiles {
             Notice.print(
                 "warning: \(report.name) has had no commit since the broker started; if this cluster is a copy "
                     + "of one that is stopped, that one loses the table too")
@@ -70,9 +68,6 @@ struct LakeDrop: ParsableCommand {
                 "warning: rows were erased from \(report.name); a new table gets those again that the topic still has"
             )
         }
-        guard mayBeShared, !yes, !dryRun.isOn, StandardStream.input.isTerminal else { return }
-        Notice.print("type yes to drop it")
-        try Confirmation.read()
     }
 
     private func line(_ report: TableReport) -> String {

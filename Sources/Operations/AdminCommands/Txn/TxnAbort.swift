@@ -25,8 +25,8 @@ struct TxnAbort: ParsableCommand {
             With --partition and --start, an abort marker is written to that partition
             alone, for a transaction that hangs; `strom txn find-hanging` shows both.
 
-            A prepared transaction waits for a job that counts on its records. Before it
-            aborts one, the command warns, and on a terminal it asks.
+            A prepared transaction waits for a job that counts on its records. The
+            command warns of one, and a script needs --yes to abort it.
 
             EXAMPLES
               strom txn abort billing-1
@@ -54,16 +54,11 @@ struct TxnAbort: ParsableCommand {
     @Flag(help: "Fence the producer of the ID even if it has no open transaction.")
     var fence: Bool = false
 
-    @Flag(help: "Do not ask before aborting a prepared transaction.")
-    var yes: Bool = false
+    @OptionGroup var consent: LossConsent
 
     @OptionGroup var dryRun: DryRun
 
     @OptionGroup var options: ClientOptions
-
-    private static let tears: String =
-        "its commit would succeed without the records of this partition"
-    private static let discards: String = "an abort discards them for good"
 
     func validate() throws {
         guard [id != nil, prefix != nil, partition != nil, all].count(where: { $0 }) == 1 else {
@@ -84,38 +79,28 @@ struct TxnAbort: ParsableCommand {
     func run() throws {
         try options.announceCluster()
         let client = try options.client()
+        if let partition, let index = partition.partitions?.first, let start {
+            return try abort(at: start, of: PartitionName(partition.topic, index), client)
+        }
         guard !dryRun.isOn else { return try preview(by: client) }
         if let id { return try abort(id, client) }
         if let prefix { return try abort(ofSink: prefix, client) }
-        if all { return try abortAll(client) }
-        guard let partition, let index = partition.partitions?.first, let start else { return }
-        let producer = try client.abortTransaction(
-            at: start, of: PartitionName(partition.topic, index)
-        ) { producer in
-            let prepared: TransactionDescription?
-            do {
-                prepared = try client.preparedTransaction(of: producer)
-            } catch {
-                // A transaction may hang because its coordinator is gone.
-                Notice.print(
-                    "warning: the coordinators do not say whether the transaction is prepared; "
-                        + "if it is, its commit would succeed without the records of this partition"
-                )
-                return try ask(toAbort: "it")
-            }
-            guard let prepared else { return }
-            try confirm(
-                [prepared], Self.tears, client
-            )
-        }
+        try abortAll(client)
+    }
+
+    private func abort(at start: Int64, of partition: PartitionName, _ client: KafkaClient) throws {
+        var producer: ActiveProducer = try client.producer(withTransactionAt: start, of: partition)
+        try consent.obtain(for: [.abortInPartition(producer)], by: client, dryRun)
+        // It is looked up again, because it may have ended while the question was open.
+        try dryRun.perform { producer = try client.abortTransaction(at: start, of: partition) }
         try notify(
-            "\(partition.topic):\(index): transaction of producer \(producer.id.rawValue) aborted",
+            "\(partition): transaction of producer \(producer.id.rawValue) \(dryRun.words("aborted"))",
             "\(start)")
     }
 
     private func abort(_ id: String, _ client: KafkaClient) throws {
         let state: TransactionState? = try client.abortTransaction(of: id) {
-            try confirm([$0], Self.discards, client)
+            try confirm([$0], client)
         }
         if fence, state != .ongoing {
             try client.fence(transactionalID: id)
@@ -130,21 +115,11 @@ struct TxnAbort: ParsableCommand {
     }
 
     private func preview(by client: KafkaClient) throws {
-        if let partition, let index = partition.partitions?.first, let start {
-            let producer: ActiveProducer = try client.producer(
-                withTransactionAt: start, of: PartitionName(partition.topic, index))
-            if let prepared = try? client.preparedTransaction(of: producer) {
-                try confirm([prepared], Self.tears, client)
-            }
-            return try notify(
-                "\(partition.topic):\(index): transaction of producer \(producer.id.rawValue) \(dryRun.words("aborted"))",
-                "\(start)")
-        }
         let ids: [String] = try id.map { [$0] } ?? openIDs(ofSink: prefix, client)
         let open: [TransactionDescription] = try ids.map(client.describeTransaction).filter {
             $0.state == TransactionState.ongoing.name
         }
-        try confirm(open, Self.discards, client)
+        try confirm(open, client)
         guard !options.json else {
             return try Output.print(
                 .object([
@@ -175,7 +150,7 @@ struct TxnAbort: ParsableCommand {
 
     private func abortOpen(ofSink prefix: String?, _ client: KafkaClient) throws -> [String] {
         let ids: [String] = try openIDs(ofSink: prefix, client)
-        try confirm(ids.map(client.describeTransaction), Self.discards, client)
+        try confirm(ids.map(client.describeTransaction), client)
         let aborted: [String] = try ids.filter { try client.abortTransaction(of: $0) != nil }
         if options.json {
             try Output.print(.object([("aborted", .array(aborted.map(JSON.string)))]))
@@ -209,38 +184,19 @@ struct TxnAbort: ParsableCommand {
         try Output.print(["\(prefix): nothing to do, no transaction with this prefix is open"])
     }
 
-    /// Warns of the `loss` for each transaction that is prepared, and asks unless --yes is given.
-    private func confirm(
-        _ transactions: [TransactionDescription], _ loss: String, _ client: KafkaClient
-    ) throws {
-        let prepared: [TransactionDescription] = transactions.filter { $0.preparedTimeMs != nil }
-        for transaction in prepared {
-            Notice.print(
-                "warning: the transaction of \(transaction.id) is prepared, not stuck: "
-                    + "its job counts on its records, and \(loss)")
-        }
-        guard !prepared.isEmpty, asks else { return }
-        try ask(toAbort: transactions.count == 1 ? "it" : "them")
-        // The job may have committed while the question was open, and begun another transaction.
-        for transaction in prepared
-        where try client.describeTransaction(transaction.id) != transaction {
+    private func confirm(_ transactions: [TransactionDescription], _ client: KafkaClient) throws {
+        try consent.obtain(for: transactions.map { .abort($0) }, by: client, dryRun)
+        guard consent.asksTerminal, !dryRun.isOn else { return }
+        // While the question was open, a job may have prepared its transaction, or committed it and begun another.
+        for shown in transactions {
+            let present: TransactionDescription = try client.describeTransaction(shown.id)
+            guard present != shown, present.preparedTimeMs ?? shown.preparedTimeMs != nil else {
+                continue
+            }
             throw Failure(
-                "the transaction of \(transaction.id) has changed meanwhile, so nothing was aborted",
-                advice: "`\(commandLine("txn describe", transaction.id))` shows its state.")
+                "the transaction of \(shown.id) has changed meanwhile, so nothing was aborted",
+                advice: "`\(commandLine("txn describe", shown.id))` shows its state.")
         }
-    }
-
-    private var asks: Bool {
-        !yes && !dryRun.isOn && (StandardStream.input.isTerminal || !KafkaTool.isCalled)
-    }
-
-    private func ask(toAbort what: String) throws {
-        guard asks else { return }
-        guard StandardStream.input.isTerminal else {
-            throw Failure("nothing was aborted", advice: "--yes aborts \(what) all the same.")
-        }
-        Notice.print("type yes to abort \(what)")
-        try Confirmation.read()
     }
 
     private func notify(_ sentence: String, _ aborted: String?) throws {

@@ -12,8 +12,22 @@ package struct Loss {
         case oldestRecords
         /// A compacted topic gets more partitions.
         case keys
+        /// A topic with an upsert table gets more partitions.
+        case upsertKeys
         case replicas
+        /// A table goes with its records and its schemas.
+        case table
+        case truncation
+        case rows
+        case lakeTable
+        case erasure
+        /// Versions of a subject.
+        case schemas(isPermanent: Bool)
         case offsets
+        /// Other offsets take their place, so that the group skips and repeats so many records.
+        case reset(skipped: Int64, repeated: Int64)
+        /// A transaction is aborted; `isPrepared` is nil if the coordinators do not say.
+        case transaction(isPrepared: Bool?, inOnePartition: Bool)
         case password
         case permission
         case denial
@@ -23,11 +37,13 @@ package struct Loss {
     }
 
     package let cause: Cause
-    /// The topic, group, user or ACL; nil for topics that the caller may not see.
+    /// The name of what it happens to; nil for topics that the caller may not see.
     package let subject: String?
-    /// How many records, rows or offsets go at most, and how many there are; nil if that is not known.
+    /// How many records, rows, offsets or versions go at most, and how many there are; nil if that is not known.
     package var count: Int64?
     package var total: Int64?
+    /// The count of each partition whose leader has answered, for the oldest records.
+    package var partitionCounts: [Int32: Int64] = [:]
     /// Whether a script must accept it, because the change does not say that it does this.
     package var isSideEffect: Bool = false
 
@@ -43,7 +59,13 @@ package struct Loss {
     }
 
     /// False if it deletes nothing now, and nothing that the cluster depends on later.
-    package var isPressing: Bool { count != 0 || isSideEffect }
+    package var isPressing: Bool {
+        switch cause {
+        // These also take schemas, snapshots or a producer's epoch, which are not counted.
+        case .table, .lakeTable, .erasure, .transaction: true
+        default: count != 0 || isSideEffect
+        }
+    }
 
     /// What the change does, as the rest of a sentence that begins with "this".
     package var text: String { "\(phrase.verb)\(phrase.verb == "can" ? "" : "s") \(phrase.rest)" }
@@ -69,7 +91,49 @@ package struct Loss {
                 "keys of \(name) to other partitions, away from their old records\(amount("record")); "
                     + "`strom topic rescale` moves those too"
             )
+        case .upsertKeys:
+            return (
+                "send",
+                "keys of \(name) to other partitions, so that they keep their old rows in its upsert table, "
+                    + "even after a tombstone; `strom lake verify \(name)` names them"
+            )
         case .replicas: return ("delete", "replicas of \(name)")
+        case .table:
+            return ("delete", "the table \(name) with its schemas and records" + amount("record"))
+        case .truncation: return ("delete", "all rows and records of \(name)" + amount("record"))
+        case .rows: return ("delete", "the matching rows of \(name)" + amount("row"))
+        case .lakeTable:
+            return ("delete", "the lake table \(name) with its snapshots and rows" + amount("row"))
+        case .erasure:
+            return (
+                "erase", "the matching rows of \(name)\(amount("row")), and its earlier snapshots"
+            )
+        case .schemas(let isPermanent):
+            return (
+                "delete",
+                "schemas of \(name)" + amount("version")
+                    + (isPermanent ? " for good, so that their records can no longer be read" : "")
+            )
+        case .reset(let skipped, let repeated):
+            return (
+                "replace",
+                "the offsets of group \(name)\(amount("offset")), so that it skips "
+                    + "\(Count.of(Int(skipped), "record")) and reads \(repeated) again"
+            )
+        case .transaction(let isPrepared, let inOnePartition):
+            let harm: String =
+                inOnePartition ? "its commit would succeed without them" : "its job counts on them"
+            let warning: String =
+                switch isPrepared {
+                case true?: "; it is prepared, not stuck, and \(harm)"
+                case false?: ""
+                case nil:
+                    "; the coordinators do not say whether it is prepared, and if it is, \(harm)"
+                }
+            return (
+                "discard",
+                "the records of the transaction \(inOnePartition ? "in" : "of") \(name)\(amount("record"))\(warning)"
+            )
         case .offsets: return ("delete", "the offsets of group \(name)" + amount("offset"))
         case .password: return ("delete", "the password of \(name)")
         case .permission: return ("revoke", name)
@@ -101,8 +165,12 @@ package struct Loss {
 
     private var isOfTopic: Bool {
         switch cause {
-        case .settings, .unknown, .topic, .oldestRecords, .keys, .replicas: true
-        case .offsets, .password, .permission, .denial, .lastAcl, .ownAccess: false
+        case .settings, .unknown, .topic, .oldestRecords, .keys, .upsertKeys, .replicas, .table,
+            .truncation, .rows:
+            true
+        case .lakeTable, .erasure, .schemas, .offsets, .reset, .transaction, .password, .permission,
+            .denial, .lastAcl, .ownAccess:
+            false
         }
     }
 
@@ -112,9 +180,12 @@ package struct Loss {
         case .unknown: "unknown"
         case .topic: "topic"
         case .oldestRecords: "records"
-        case .keys: "keys"
+        case .keys, .upsertKeys: "keys"
+        case .table, .truncation, .rows, .lakeTable, .erasure: "rows"
+        case .schemas: "schemas"
+        case .transaction: "transaction"
         case .replicas: "replicas"
-        case .offsets: "offsets"
+        case .offsets, .reset: "offsets"
         case .password: "password"
         case .permission: "permission"
         case .denial: "denial"

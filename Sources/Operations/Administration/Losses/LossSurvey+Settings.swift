@@ -37,7 +37,6 @@ extension LossSurvey {
         let topics: [(key: String, value: [PartitionName])] =
             Dictionary(grouping: partitions, by: \.topic).sorted { $0.key < $1.key }
         if case .table(let age) = loss {
-            let lake: LakeClient = .init(client, timeoutMs: client.answerTimeoutMs, lateAdvice: "")
             return topics.map { topic, _ in
                 let rows: (old: Int64?, all: Int64?)? = try? lake.rows(
                     of: topic, beforeMs: max(0, nowMs - age))

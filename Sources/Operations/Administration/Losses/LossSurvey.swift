@@ -1,12 +1,14 @@
 import Configuration
 package import KafkaClient
-import KafkaMessages
+package import KafkaMessages
 package import KafkaProtocol
 package import Security
 
 /// Says what changes would destroy or open; commands, `strom apply` and the previews of the HTTP API all ask here.
 ///
 /// It changes nothing, and needs few requests for many changes. What the caller may not see is a loss of unknown size.
+/// The rows of a table and the versions of a subject are counted by the service that deletes them, so those commands
+/// make their ``Loss`` from its answer.
 package struct LossSurvey {
     /// A change that can cause a loss.
     package enum Change {
@@ -16,7 +18,13 @@ package struct LossSurvey {
         case deleteTopic(String)
         /// Deletes the records before these offsets of one topic; a negative one stands for the end.
         case deleteRecords(topic: String, before: [Int32: Offset])
+        case dropLakeTable(TableReport)
         case deleteGroup(String)
+        case deleteOffsets(group: String, [CommittedOffset])
+        case resetOffsets(group: String, [ResetStep])
+        case abort(TransactionDescription)
+        /// Aborts a producer's transaction in one partition alone.
+        case abortInPartition(ActiveProducer)
         case deleteUser(String)
         case addAcl(Acl)
         case removeAcl(Acl)
@@ -38,11 +46,13 @@ package struct LossSurvey {
         asker = Asker(client)
     }
 
+    var lake: LakeClient { LakeClient(client, timeoutMs: client.answerTimeoutMs, lateAdvice: "") }
+
     /// The losses of each change, if all are made together, those of the brokers' settings first; one whose count is zero deletes only later.
     package func losses(of changes: [Change]) throws -> [[Loss]] {
         let reaches: [Change.Reach] = changes.map(\.reach)
         var names: Set<String> = []
-        for case .topic(let name) in reaches { names.insert(name) }
+        for case .topics(let own) in reaches { names.formUnion(own) }
         let needsAll: Bool = reaches.contains(.allTopics)
         let poll: BrokerPoll? =
             try names.isEmpty && !needsAll || client.isAtControllers()
@@ -51,6 +61,12 @@ package struct LossSurvey {
         func knownSettings(_ poll: BrokerPoll) throws -> SettingSources {
             let known: SettingSources = try settings ?? sources(poll)
             settings = known
+            return known
+        }
+        var upsertTopics: Set<String>?
+        func upserted() -> Set<String> {
+            let known: Set<String> = upsertTopics ?? lake.upsertTopics()
+            upsertTopics = known
             return known
         }
         let access: AccessLosses? = try AccessLosses(
@@ -70,19 +86,33 @@ package struct LossSurvey {
                     Loss(.unknown(setting: $0.key), of: nil, isSideEffect: true)
                 }
             case (.addPartitions(let topic), let poll?):
-                let count: Int64? = Self.count(poll.partitions(of: topic), in: ranges)
                 let isCompacted: Bool? = try knownSettings(poll).isCompacted(topic)
-                guard count != 0, isCompacted != false else { return [] }
-                return [Loss(.keys, of: topic, count: count, isSideEffect: isCompacted == true)]
+                let partitions: [PartitionName] = poll.partitions(of: topic)
+                let count: Int64? = Self.count(partitions, in: ranges)
+                if count != 0, isCompacted != false {
+                    return [Loss(.keys, of: topic, count: count, isSideEffect: isCompacted == true)]
+                }
+                // The table also has the keys of records that have expired.
+                let wasWritten: Bool = partitions.contains { ranges[$0]?.upperBound != 0 }
+                return wasWritten && upserted().contains(topic)
+                    ? [Loss(.upsertKeys, of: topic)] : []
             case (.deleteTopic(let topic), let poll?):
                 let count: Int64? = Self.count(poll.partitions(of: topic), in: ranges)
                 return [Loss(.topic, of: topic, count: count)]
             case (.deleteRecords(let topic, let before), let poll?):
                 return [Self.loss(of: topic, before: before, poll, ranges)]
             case (.removeReplicas(let topic), _): return [Loss(.replicas, of: topic)]
+            case (.dropLakeTable(let table), _) where table.ownsFiles:
+                return [Loss(.lakeTable, of: table.name, count: table.rows < 0 ? nil : table.rows)]
             case (.deleteGroup(let group), _):
-                let count: Int? = try? client.committedOffsets(of: group).count
+                let isShare: Bool = (try? client.describeGroup(group))?.isShare == true
+                let count: Int? = try? client.committedOffsets(of: group, isShare: isShare).count
                 return [Loss(.offsets, of: group, count: count.map(Int64.init))]
+            case (.deleteOffsets(let group, let offsets), _):
+                return [Loss(.offsets, of: group, count: Int64(offsets.count))]
+            case (.resetOffsets(let group, let steps), _): return [Self.loss(of: group, by: steps)]
+            case (.abort(let transaction), _): return [loss(of: transaction, ranges)]
+            case (.abortInPartition(let producer), _): return [loss(of: producer, ranges)]
             case (.deleteUser(let user), _):
                 return [Loss(.password, of: user)]
                     + ("User:\(user)" == asker.principal
@@ -107,15 +137,27 @@ package struct LossSurvey {
         of topic: String, before: [Int32: Offset], _ poll: BrokerPoll,
         _ ranges: [PartitionName: Range<Int64>]
     ) -> Loss {
-        let counts: [Int64?] = before.map { index, offset in
-            ranges[PartitionName(topic, index)].map { range in
-                let kept: Int64 = offset < .zero ? range.upperBound : offset.rawValue
-                return max(0, min(kept, range.upperBound) - range.lowerBound)
-            }
+        var counts: [Int32: Int64] = [:]
+        for (index, offset) in before {
+            guard let range = ranges[PartitionName(topic, index)] else { continue }
+            let kept: Int64 = offset < .zero ? range.upperBound : offset.rawValue
+            counts[index] = max(0, min(kept, range.upperBound) - range.lowerBound)
+        }
+        var loss: Loss = Loss(
+            .oldestRecords, of: topic, count: before.keys.map { counts[$0] }.total,
+            total: count(poll.partitions(of: topic), in: ranges))
+        loss.partitionCounts = counts
+        return loss
+    }
+
+    private static func loss(of group: String, by steps: [ResetStep]) -> Loss {
+        let shifts: [Int64] = steps.map { $0.to - ($0.from ?? $0.to) }.filter { $0 != 0 }
+        // A group can have committed any number.
+        func sum(_ sign: Int64) -> Int64 {
+            Int64(clamping: shifts.reduce(0 as Int128) { $0 + Int128(max(0, sign * $1)) })
         }
         return Loss(
-            .oldestRecords, of: topic, count: counts.total,
-            total: count(poll.partitions(of: topic), in: ranges))
+            .reset(skipped: sum(1), repeated: sum(-1)), of: group, count: Int64(shifts.count))
     }
 }
 
@@ -123,7 +165,7 @@ extension LossSurvey.Change {
     /// The topics whose records a change can affect.
     fileprivate enum Reach: Equatable {
         case none
-        case topic(String)
+        case topics([String])
         case allTopics
     }
 
@@ -135,8 +177,12 @@ extension LossSurvey.Change {
         case .configure(.broker, _), .configure(.allBrokers, _): .allTopics
         case .configure(.topic(let name), _), .addPartitions(let name), .deleteTopic(let name),
             .deleteRecords(let name, _):
-            .topic(name)
-        case .configure, .removeReplicas, .deleteGroup, .deleteUser, .addAcl, .removeAcl: .none
+            .topics([name])
+        case .abort(let transaction): .topics(transaction.recordPartitions.map(\.topic))
+        case .abortInPartition(let producer): .topics([producer.topic])
+        case .configure, .removeReplicas, .dropLakeTable, .deleteGroup, .deleteOffsets,
+            .resetOffsets, .deleteUser, .addAcl, .removeAcl:
+            .none
         }
     }
 

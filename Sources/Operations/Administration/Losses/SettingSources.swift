@@ -91,7 +91,7 @@ package struct SettingSources {
         -> [Loss]
     {
         reached(by: resource).sorted { $0.key < $1.key }.compactMap { name, topic in
-            let hasDefaults: Bool = topic.replicas.joined().contains { brokers[$0] != nil }
+            let hasDefaults: Bool = topic.replicas.allSatisfy { $0.contains { brokers[$0] != nil } }
             let unknown: (key: String, value: String?)? = changes.first { key, value in
                 guard let own = topic.stored else { return RecordLoss.depends(on: key) }
                 if key == TopicSettings.changesName { return own[key] == "true" && value != "true" }

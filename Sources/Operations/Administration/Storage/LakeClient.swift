@@ -11,7 +11,7 @@ package import Syscalls
 
 /// Asks any broker about tables, and turns its refusals into failures with advice.
 package struct LakeClient {
-    private let client: KafkaClient
+    package let client: KafkaClient
     /// The timeout sent to the broker; it is shorter than the client's, so that the broker can report what it waited
     /// for.
     private let timeoutMs: Int32
@@ -112,11 +112,12 @@ package struct LakeClient {
         }
     }
 
+    /// The topics that fill an upsert table.
+    func upsertTopics() -> Set<String> { Set(filledTables().filter { $1.mode == "upsert" }.keys) }
+
     /// The warning for a topic that gets more partitions; nil unless it has an upsert table.
     package func splitWarning(for topic: String) -> String? {
-        guard filledTables()[topic]?.mode == "upsert" else { return nil }
-        return "keys that move to another partition keep their old rows in the upsert table of "
-            + "\(topic), even after a tombstone; `strom lake verify \(topic)` names them"
+        upsertTopics().contains(topic) ? "this \(Loss(.upsertKeys, of: topic).text)" : nil
     }
 
     /// Asks for a deletion until it has ended; it gives up only if the cluster fails for the client's whole timeout.

@@ -20,6 +20,9 @@ extension TableReport {
             advice: "First run `strom config delete --topic \(topic) strom.lake`.")
     }
 
+    /// False for a table of a restore or of an external catalog, which a drop only forgets.
+    package var ownsFiles: Bool { outsideName == nil && state != "inherited" }
+
     /// As commands and the HTTP API show it.
     package var json: JSON {
         let counts: [(String, Int64)] = [

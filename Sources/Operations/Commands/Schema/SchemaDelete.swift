@@ -1,3 +1,4 @@
+import Administration
 internal import ArgumentParser
 internal import Encoding
 import SchemaClient
@@ -29,6 +30,8 @@ struct SchemaDelete: ParsableCommand {
     @Flag(help: "If a subject or the version does not exist, succeed.")
     var ifExists = false
 
+    @OptionGroup var consent: LossConsent
+
     @OptionGroup var dryRun: DryRun
 
     @OptionGroup var options: RegistryOptions
@@ -42,6 +45,7 @@ struct SchemaDelete: ParsableCommand {
     func run() throws {
         let client = try options.client(announcing: true)
         guard let schemaVersion else {
+            try confirm(only: nil, client)
             return try Each.delete(subjects.map(\.text), dryRun, asJSON: options.json) { subject in
                 try exists { try delete(subject, only: nil, client) }
             }
@@ -52,6 +56,7 @@ struct SchemaDelete: ParsableCommand {
             // Resolves "latest" to a number first, so that a retried request cannot delete a second version.
             number = try number ?? client.versions(of: subject, deleted: false).max()
             guard let number else { throw Failure("the subject \(subject) has no versions") }
+            try confirm(only: number, client)
             try delete(subject, only: number, client)
         }
         guard !options.json else {
@@ -61,6 +66,24 @@ struct SchemaDelete: ParsableCommand {
         try Output.print([
             "\(subject): \(version) \(existed ? dryRun.words("deleted") : "does not exist")"
         ])
+    }
+
+    private func confirm(only version: Int?, _ client: RegistryClient) throws {
+        try consent.obtain(dryRun) {
+            subjects.map { subject in
+                let count: Int?
+                do throws(RegistryError) {
+                    count = try client.versions(of: subject.text, deleted: permanent).count {
+                        $0 == version ?? $0
+                    }
+                } catch {
+                    count = error.isMissing ? 0 : nil
+                }
+                return Loss(
+                    .schemas(isPermanent: permanent), of: subject.text, count: count.map(Int64.init)
+                )
+            }
+        }
     }
 
     private func delete(_ subject: String, only version: Int?, _ client: RegistryClient) throws {

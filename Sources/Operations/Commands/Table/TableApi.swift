@@ -1,7 +1,8 @@
 package import Encoding
 import HttpClient
+import KafkaClient
 import SchemaClient
-import Syscalls
+package import Syscalls
 import UserInput
 
 /// The calls of the HTTP API for one topic.
@@ -101,6 +102,11 @@ package struct TableApi {
     /// The description of the topic's table.
     package func describe() throws -> JSON { try json("GET", path("/table")) }
 
+    /// A number in the description at a path; nil if the API does not tell it.
+    func count(_ member: String, at path: String) -> Int64? {
+        (try? json("GET", path))?[member]?.integer
+    }
+
     private func refusal(in reply: HttpReply) -> any Error {
         guard ![414, 431].contains(reply.status) else {
             return Failure(
@@ -119,11 +125,21 @@ package struct TableApi {
 }
 
 extension Failure {
+    /// The sentence and the advice for an error of any of the clients.
+    package init(describing error: any Error) {
+        self =
+            switch error {
+            case let failure as Failure: failure
+            case let refusal as TableApi.Refusal: refusal.failure
+            case let error as ClientError: Failure(error)
+            case let error as RegistryError: Failure(error)
+            default: Failure("\(error)")
+            }
+    }
+
     /// Adds to an error what the command leaves behind, and what to do about that.
-    init(_ error: any Error, leaving rest: String, advice: String? = nil) {
-        let cause: Failure =
-            (error as? TableApi.Refusal)?.failure ?? error as? Failure
-            ?? (error as? RegistryError).map(Failure.init) ?? Failure("\(error)")
+    package init(_ error: any Error, leaving rest: String, advice: String? = nil) {
+        let cause: Failure = Failure(describing: error)
         let all: [String] = [cause.advice, rest, advice].compactMap { $0 }
         self.init(cause.sentence, advice: all.joined(separator: " "))
     }

@@ -28,6 +28,7 @@ struct TableDelete: ParsableCommand {
     @Flag(help: "Keep the records that cannot be decoded, instead of failing.")
     var skipBadRecords: Bool = false
 
+    @OptionGroup var consent: LossConsent
     @OptionGroup var dryRun: DryRun
     @OptionGroup var registry: RegistryOption
     @OptionGroup var options: ClientOptions
@@ -42,9 +43,13 @@ struct TableDelete: ParsableCommand {
     func run() throws {
         if !dryRun.isOn { try options.announceCluster() }
         try TableApi.with(topic, registry, options) { api in
-            let answer: JSON = try api.delete(
-                where: condition, isDryRun: dryRun.isOn,
-                query: skipBadRecords ? [("badRecords", "skip")] : [])
+            let query: [(String, String)] = skipBadRecords ? [("badRecords", "skip")] : []
+            var answer: JSON = .null
+            try consent.obtain(dryRun) {
+                answer = try api.delete(where: condition, isDryRun: true, query: query)
+                return [Loss(.rows, of: topic, count: answer["deleted"]?.integer)]
+            }
+            try dryRun.perform { answer = try api.delete(where: condition, query: query) }
             if let warning = answer["warning"]?.string { Notice.print("warning: \(warning)") }
             let count: Int64 = answer["deleted"]?.integer ?? 0
             try options.json

@@ -26,12 +26,10 @@ struct TableDrop: ParsableCommand {
     @Flag(help: "Keep the lake table with its rows.")
     var keepLake: Bool = false
 
-    @Flag(help: "Do not ask on a terminal.")
-    var yes: Bool = false
-
     @Flag(help: "If the table does not exist, succeed.")
     var ifExists: Bool = false
 
+    @OptionGroup var consent: LossConsent
     @OptionGroup var dryRun: DryRun
     @OptionGroup var registry: RegistryOption
     @OptionGroup var options: ClientOptions
@@ -40,12 +38,7 @@ struct TableDrop: ParsableCommand {
         try options.announceCluster()
         try TableApi.with(topic, registry, options) { api in
             guard !dryRun.isOn else { return try preview(api) }
-            if !yes, StandardStream.input.isTerminal {
-                Notice.print(
-                    "type yes to delete \(topic) with all its rows\(keepLake ? "" : ", and any lake table of it")"
-                )
-                try Confirmation.read()
-            }
+            try consent.obtain(dryRun) { losses(api) }
             let query: [(String, String)] = [("lake", keepLake ? "keep" : "drop")]
             let found: JSON? =
                 try ifExists
@@ -59,6 +52,20 @@ struct TableDrop: ParsableCommand {
         }
     }
 
+    private func losses(_ api: TableApi) -> [Loss] {
+        let table: Loss = Loss(.table, of: topic, count: api.count("records", at: api.path()))
+        guard !keepLake else { return [table] }
+        let lakes: [JSON] = ((try? api.json("GET", "/tables"))?.items ?? []).filter {
+            $0["topic"]?.string == topic && $0["state"]?.string != "dropped"
+        }
+        return [table]
+            + lakes.compactMap { $0["table"]?.string }.map {
+                Loss(
+                    .lakeTable, of: $0, count: api.count("rows", at: "/tables/\($0.percentEncoded)")
+                )
+            }
+    }
+
     private func preview(_ api: TableApi) throws {
         guard try (ifExists ? api.find("GET", api.path()) : api.json("GET", api.path())) != nil
         else {
@@ -70,6 +77,7 @@ struct TableDrop: ParsableCommand {
         else {
             throw Failure("topic \(topic) has \(flag)=true")
         }
+        try consent.obtain(dryRun) { losses(api) }
         try report(
             dryRun.words("dropped") + ", with its schemas\(keepLake ? "" : " and any lake table")",
             topic)

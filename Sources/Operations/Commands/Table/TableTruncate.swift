@@ -19,9 +19,7 @@ struct TableTruncate: ParsableCommand {
     @Argument(help: "The topic.")
     var topic: String
 
-    @Flag(help: "Do not ask on a terminal.")
-    var yes: Bool = false
-
+    @OptionGroup var consent: LossConsent
     @OptionGroup var dryRun: DryRun
     @OptionGroup var registry: RegistryOption
     @OptionGroup var options: ClientOptions
@@ -29,9 +27,8 @@ struct TableTruncate: ParsableCommand {
     func run() throws {
         if !dryRun.isOn { try options.announceCluster() }
         try TableApi.with(topic, registry, options) { api in
-            if !yes, !dryRun.isOn, StandardStream.input.isTerminal {
-                Notice.print("type yes to delete all rows of \(topic)")
-                try Confirmation.read()
+            try consent.obtain(dryRun) {
+                [Loss(.truncation, of: topic, count: api.count("records", at: api.path()))]
             }
             let answer: JSON = try api.json(
                 "POST", api.path("/truncate"), body: .object([("dryRun", .bool(dryRun.isOn))]))

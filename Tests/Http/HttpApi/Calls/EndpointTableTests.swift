@@ -59,6 +59,7 @@ import Testing
             "topics/{topic}/rows/preview", "topics/{topic}/file/preview",
             "topics/{topic}/records/search", "topics/{topic}/partitions/{partition}/rows",
             "topics/{topic}/partitions/preview", "acls/delete/preview",
+            "topics/{topic}/delete/preview", "groups/{group}/delete-offsets/preview",
         ]
         let expected =
             all.filter { $0.method == "GET" }.map(\.name) + harmless.map { "POST /api/v1/\($0)" }

@@ -2,14 +2,19 @@
 
 import os
 import pty
+import signal
+import subprocess
 import time
 
 import pytest
 from confluent_kafka import Producer
 from lib import commands
+from lib.cluster import Cluster
 from lib.commands import said, strom
 from lib.declared import own
 from lib.mirror import rights
+from lib.records import served
+from lib.strom import binary
 
 DAY_MS = 86_400_000
 
@@ -94,12 +99,111 @@ def test_a_terminal_is_asked_before_a_deletion_and_a_script_is_not(broker):
     assert "--yes" in strom(broker, "config", "set", "--topic", "__consumer_offsets", "cleanup.policy=delete", code=1)
 
 
+def asks(broker, line, loss):
+    """The dry run and the question name the loss, and only the answer yes lets the command go on."""
+    words = line.split()
+    assert loss in said(broker, *(word for word in words if word != "--execute"), "--dry-run")
+    for answer, code in ("no", 1), ("yes", 0):
+        done = answering(answer, broker, *words)
+        assert done.returncode == code and loss in done.stderr, done
+
+
+def test_a_terminal_is_asked_before_offsets_or_a_transaction_go(broker):
+    fill(broker, "orders", [0, 0, 0])
+    assert answering("no", broker, *"group reset billing --create --topic orders --to-earliest --execute".split()).returncode == 0
+    asks(broker, "group reset billing --topic orders --to-offset 2 --execute", "(up to 1 offset), so that it skips 2 records and reads 0 again")
+    asks(broker, "group offsets billing --all-topics --delete", "offsets of group billing (up to 1 offset)")
+    strom(broker, "group", "reset", "jobs", "--share", "--topic", "orders", "--to-earliest", "--execute")
+    asks(broker, "group delete jobs", "offsets of group jobs (up to 1 offset)")
+    producer = Producer({"bootstrap.servers": broker.bootstrap, "transactional.id": "paying"})
+    producer.init_transactions(60)
+    producer.begin_transaction()
+    producer.produce("orders", "x")
+    assert producer.flush(60) == 0
+    assert "transaction in orders:0 (up to 1 record)" in answering("no", broker, *"txn abort --partition orders:0 --start 3".split()).stderr
+    asks(broker, "txn abort paying", "transaction of paying (up to 1 record)")
+
+
+def test_a_terminal_is_asked_before_rows_or_schemas_go(tmp_path):
+    with served() as api:
+        broker = api.broker
+        strom(broker, "table", "load", "sales", "-", text="n\n1\n2\n3\n4\n")
+        strom(broker, "config", "set", "--topic", "sales", "strom.lake=iceberg")
+        asks(broker, "lake delete sales --where n=4", "rows of sales (up to 1 row)")
+        asks(broker, "table delete sales --where n<3", "rows of sales (up to 2 rows)")
+        asks(broker, "table truncate sales", "all rows and records of sales (up to 5 records)")
+        assert "the lake table sales with" in answering("no", broker, "table", "drop", "sales").stderr
+        asks(broker, "table drop sales --keep-lake", "the table sales with its schemas and records (none now)")
+        asks(broker, "lake drop sales", "the lake table sales with its snapshots and rows (")
+        for kind in "int", "long":
+            (tmp_path / "schema.avsc").write_text(f'"{kind}"')
+            strom(broker, "schema", "add", "counts", str(tmp_path / "schema.avsc"))
+        asks(broker, "schema delete counts --schema-version latest", "schemas of counts (up to 1 version)")
+        asks(broker, "schema delete counts --permanent", "(up to 2 versions) for good")
+        assert answering("no", broker, "schema", "delete", "counts", "--if-exists").returncode == 0
+
+
+def test_the_api_names_the_losses_of_a_topic_a_group_and_an_upsert_table():
+    with served() as api:
+        strom(api.broker, "topic", "create", "prices", "-c", "strom.lake=iceberg", "-c", "strom.lake.mode=upsert")
+        assert api.post("/topics/prices/partitions/preview") == api.post("/topics/prices/delete/preview") == []
+        strom(api.broker, "produce", "prices", "-K", ":", text="tea:3\n")
+        strom(api.broker, "lake", "flush", "prices")
+        strom(api.broker, "group", "reset", "billing", "--create", "--topic", "prices", "--to-earliest", "--execute")
+        assert "keep their old rows" in api.post("/topics/prices/partitions/preview")[0]["text"]
+        assert [loss["records"] for loss in api.post("/topics/prices/delete/preview")] == [1]
+        assert [loss["records"] for loss in api.post("/groups/billing/delete-offsets/preview", {})] == [1]
+        strom(api.broker, "topic", "alter", "prices", "-p", "2")
+
+
+def test_the_tools_of_kafka_do_not_ask(broker):
+    fill(broker, "orders", [0])
+    done = answering("no", "kafka-topics", "--bootstrap-server", broker.bootstrap, "--delete", "--topic", "orders")
+    assert done.returncode == 0 and "orders" not in strom(broker, "topic", "list"), done
+
+
+def test_an_acl_that_is_added_during_the_question_stays(broker_with):
+    broker = broker_with(rights.PROTECTED)
+    rights.admin(broker, *"acl add --allow ann --operation read --topic a".split())
+    keyboard, terminal = pty.openpty()
+    line = [binary(), "acl", "delete", "--topic", "a", "-b", broker.bootstrap, "--command-config", rights.login(broker, "admin")]
+    with open(keyboard, "wb", buffering=0) as keys, open(terminal, "rb") as typed:
+        with subprocess.Popen(line, stdin=typed, stderr=subprocess.PIPE, text=True) as command:
+            try:
+                assert any("type yes" in notice for notice in command.stderr)
+                rights.admin(broker, *"acl add --deny spy --operation read --topic a".split())
+            finally:
+                keys.write(b"yes\n")
+    left = rights.admin(broker, "acl", "list")
+    assert command.returncode == 0 and "spy" in left and "ann" not in left, left
+
+
+def test_a_user_who_may_not_list_acls_is_told_so(broker_with):
+    broker = broker_with(rights.PROTECTED)
+    for line in "--allow mover --operation alter --cluster", "--deny mover --operation describe --cluster", "--allow ann --operation read --topic a":
+        rights.admin(broker, "acl", "add", *line.split())
+    words = ["acl", "delete", "--topic", "a", "--command-config", rights.login(broker, "mover")]
+    refused = answering("no", broker, *words)
+    assert refused.returncode == 1 and "cannot tell" in refused.stderr, refused
+    assert "User:ann" in said(broker, *words)
+
+
 def test_a_plan_is_judged_by_its_changes_together(broker, tmp_path):
     strom(broker, "config", "set", "--broker", "all", "log.retention.ms=30d")
     fill(broker, "shop.orders", [3, 3], "retention.ms=30d")
     (tmp_path / "platform.yaml").write_text("brokers: {log.retention.ms: 1d}")
     (tmp_path / "shop.yaml").write_text("scope: {topics: [shop.]}\ntopics: [{name: shop.orders}]")
     assert "(up to 2 of 2 records)" in said(broker, "apply", str(tmp_path), succeeds=False)
+
+
+def test_new_defaults_may_delete_records_of_a_broker_that_does_not_tell_its_settings():
+    with Cluster.configured(3) as cluster:
+        first = cluster.node(1)
+        strom(first, "topic", "create", "orders", "--replica-assignment", "1,3")
+        cluster.node(3).end(signal.SIGKILL)
+        assert "--yes" in strom(first, "config", "set", "--broker", "all", "log.retention.ms=1d", code=1)
+        refusal = said(first, "apply", "-", text="brokers: {log.retention.ms: 1d}", succeeds=False)
+        assert "can delete records of orders" in refusal
 
 
 def test_a_script_needs_yes_to_open_a_resource_or_to_lock_itself_out(broker_with):
@@ -115,7 +219,7 @@ def test_a_script_needs_yes_to_open_a_resource_or_to_lock_itself_out(broker_with
     assert "can lock you out" in delete("--principal mover").stderr
     assert "can lock you out" in rights.run(broker, "acl", "add", "--deny", "mover", "--cluster", user="mover", text="").stderr
     denial = "acls: [{principal: 'User:*', permission: deny, operation: all, resource_type: cluster}]"
-    assert rights.run(broker, "apply", "-", "--yes", user="mover", text=denial).returncode == 2
+    assert rights.run(broker, "apply", "-", "--yes", user="mover", text=denial).returncode == 1
     assert delete("--deny spy --operation read --topic a").returncode == delete("--principal bob").returncode == 0
     assert "opens it to everybody" in delete("--principal ann").stderr
     assert len(rights.admin(broker, "acl", "list").splitlines()) == 3
@@ -141,7 +245,7 @@ def test_a_value_that_a_topic_has_already_passes(broker):
     strom(broker, "config", "set", "--topic", "prices", "cleanup.policy=compact")
     strom(broker, "config", "set", "--topic", "prices", "retention.ms=1d")
     exported = strom(broker, "export")
-    assert "retention" not in exported and strom(broker, "diff", "-", text=exported)
+    assert "idle_configs:\n      retention.ms: 86400000" in exported and strom(broker, "diff", "-", text=exported)
     text = "topics: [{name: prices, configs: {retention.ms: %s, segment.bytes: 64MiB}}]"
     assert "line 1: topic prices: retention.ms would delete nothing" in strom(broker, "apply", "-", text=text % "2d", code=1)
     strom(broker, "apply", "-", text=text % "1d")

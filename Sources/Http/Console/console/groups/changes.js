@@ -2,7 +2,7 @@
 /** @import {View} from "../ui/view.js" */
 import { call, path } from "../lib/api.js";
 import { count, plural, sum } from "../lib/format.js";
-import { ask, confirmLoss } from "../ui/dialog.js";
+import { ask, confirmLoss, lossNotices } from "../ui/dialog.js";
 import { choice, field, LIST_OF_NUMBERS, LOCAL_TIME, numbers } from "../ui/form.js";
 import { notice, row } from "../ui/parts.js";
 import { grid, PAGE_ROWS } from "../ui/table.js";
@@ -74,16 +74,18 @@ export function reset(view, { group, type, partitions }) {
 /** @param {View} view @param {Api.Group} group */
 export function remove(view, { group, type, partitions }) {
     const setting = type === "share" ? "share.auto.offset.reset" : "auto.offset.reset";
+    const route = path`groups/${group}/delete-offsets`;
+    /** @param {Record<string, string>} values */
+    const options = ({ topic }) => ({ body: { topics: topic ? [{ topic }] : undefined } });
     confirmLoss(view, {
         title: "Delete the group or its offsets",
         verb: "Delete",
         done: "Deleted",
-        loses: `This deletes how far ${group} has read (up to ${
-            plural(partitions.length, "offset")
-        }). Its consumers then begin where their ${setting} says.`,
+        loses: `This deletes how far ${group} has read. Its consumers then begin where their ${setting} says.`,
         more: () => topicChoice(partitions, "All, and the group itself"),
-        async act({ topic }) {
-            if (topic) return call("POST", path`groups/${group}/delete-offsets`, { body: { topics: [{ topic }] } });
+        caution: async (values) => lossNotices(await call("POST", `${route}/preview`, options(values))),
+        async act(values) {
+            if (values.topic) return call("POST", route, options(values));
             await call("DELETE", path`groups/${group}`);
             location.hash = "#/groups";
         },

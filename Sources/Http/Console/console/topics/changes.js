@@ -1,7 +1,7 @@
 // The dialogs that change topics.
 /** @import {View} from "../ui/view.js" */
 import { call, path } from "../lib/api.js";
-import { bytes, count, plural, sum } from "../lib/format.js";
+import { bytes, plural, sum } from "../lib/format.js";
 import { plain } from "../lib/units.js";
 import { ask, confirmLoss, lossNotices, warn } from "../ui/dialog.js";
 import { choice, field, LIST_OF_NUMBERS, LOCAL_TIME, numbers } from "../ui/form.js";
@@ -60,14 +60,14 @@ export function create() {
 }
 
 /** @param {Api.Topic} topic */
-export function remove({ topic, records, bytes: local, storedBytes, groups }) {
+export async function remove({ topic, bytes: local, storedBytes, groups }) {
     const size = Math.max(local ?? 0, storedBytes ?? 0);
-    const contents = records === null ? "all its records" : plural(records, "record");
+    const losses = lossNotices(await call("POST", path`topics/${topic}/delete/preview`));
     confirmLoss(null, {
         title: "Delete the topic",
         verb: "Delete",
-        loses: `This deletes ${topic} and ${contents}${size ? ` (${bytes(size)})` : ""} for good.`,
-        more: () => groups.length > 0 && `These groups lose their offsets in it: ${groups.join(", ")}.`,
+        loses: `The topic ${topic}${size ? ` (${bytes(size)})` : ""} goes for good.`,
+        more: () => [losses, groups.length > 0 && `These groups lose their offsets in it: ${groups.join(", ")}.`],
         typed: topic,
         done: `Deleted ${topic}`,
         async act() {
@@ -100,7 +100,7 @@ export function addPartitions(view, { topic, partitions }) {
 }
 
 /** @param {View} view @param {Api.Topic} topic */
-export function deleteRecords(view, { topic, records }) {
+export function deleteRecords(view, { topic }) {
     const route = path`topics/${topic}/delete-records`;
     /** @param {Record<string, string>} values */
     const options = ({ before, time, offset, partitions }) => ({
@@ -109,9 +109,7 @@ export function deleteRecords(view, { topic, records }) {
     confirmLoss(view, {
         title: "Delete records",
         verb: "Delete",
-        loses: `This deletes the chosen records of ${topic} for good, also unread ones. It has ${
-            count(records)
-        } in all.`,
+        loses: `This deletes the chosen records of ${topic} for good, also unread ones.`,
         more: ({ before = "time" }) => [
             row(
                 choice("Records", "before", { time: "Before a time", offset: "Before an offset", end: "All" }),

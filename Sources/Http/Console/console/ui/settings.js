@@ -18,7 +18,6 @@ const CAUSES = {
     table: "old rows of its lake table",
     expiry: "rows that do not change within that time",
 };
-const DELETING = /retention|expiry\.ms|cleanup\.policy|compaction\.lag|^remote\.|^strom\.(lake|changes)/;
 
 /** @param {Api.RecordLoss[]} losses of one topic overlap, unless they are of its table */
 function amount(losses) {
@@ -30,7 +29,7 @@ function amount(losses) {
 
 /** What a new value would delete; null resets. @param {string} route @param {string} key @param {string?} value */
 async function lossOf(route, key, value) {
-    if (!DELETING.test(key) || route.startsWith("groups/")) return null;
+    if (route.startsWith("groups/")) return null;
     /** @type {Api.RecordLoss[]} */
     const losses = await call("POST", `${route}/preview`, { body: { configs: { [key]: value } } });
     losses.sort((one, other) => (other.records ?? 2 ** 63) - (one.records ?? 2 ** 63));
