@@ -60,11 +60,11 @@ def test_topics_grow_and_changes_that_delete_are_refused(release):
     log = release.refuse("cannot get fewer", topics=[ORDERS | {"partitions": 1}, CACHE | {"replicas": 1}])
     assert "a.cache has 3 replicas" in log, log
     smaller = ORDERS | {"config": {"retention.bytes": 10**12}}
-    log = release.refuse("has retention.bytes=-1", topics=[smaller, CACHE, {"name": "b", "config": {"a": 1}}, {"name": "c"}])
-    assert "has cleanup.policy=compact" in log and "Unknown topic config name: a" in log, log
+    log = release.refuse("beyond 1000000000000 bytes", topics=[smaller, CACHE, {"name": "b", "config": {"a": 1}}, {"name": "c"}])
+    assert "records of a.cache older than" in log and "Unknown topic config name: a" in log, log
     assert described(release) == grown | {"c": (1, {3}, {})}
 
     shorter = [ORDERS | {"config": {"retention.ms": "13d"}}]
-    advice = release.refuse("retention.ms=13d could delete records", topics=shorter)
+    advice = release.refuse("older than 1123200000 ms", topics=shorter)
     release.strom(*shlex.split(re.search(r"/chart/strom (config set [\w .=-]+)", advice)[1]))
     release.apply(topics=shorter)
