@@ -24,6 +24,7 @@ package final class ApiRouter: Sendable {
     private let access: ApiTransport
     private let connect: @Sendable (Caller) -> KafkaClient
     private let lags: LagSampler = LagSampler()
+    private let throttles: ThrottleWatch
     private let log: Log
     private let endpoints: EndpointTable
     private let memory: ApiMemory
@@ -61,10 +62,9 @@ package final class ApiRouter: Sendable {
         }
         self.connect = connect
         lags.start(broker, connect: connect)
+        throttles = ThrottleWatch(connect: connect)
         endpoints = EndpointTable(
-            Endpoint.all(
-                version: version, revoke: revoke, lags: lags, watch: ThrottleWatch(connect: connect)
-            ))
+            Endpoint.all(version: version, revoke: revoke, lags: lags, watch: throttles))
         workers = ApiWorkers(slots: slots)
         memory = ApiMemory(broker.memory)
         columns = ColumnsCache(broker.memory.openAccount("columns"))
@@ -81,6 +81,7 @@ package final class ApiRouter: Sendable {
     /// Ends the calls, while the listener can still send their answers.
     package func stop() {
         lags.stop()
+        throttles.stop()
         workers.stop()
     }
 

@@ -86,8 +86,8 @@ enum MoveCalls {
         }
         let throttle: MoveThrottle = MoveThrottle(client: call.client)
         // Whoever has throttled the moves ends that too, and alone knows the earlier rates.
-        let isThrottled: Bool = Set(try throttle.listingTopics()).isSuperset(
-            of: targets.keys.map(\.topic))
+        let isThrottled: Bool = Set(try throttle.listedReplicas().map(\.partition)).isSuperset(
+            of: targets.keys)
         let brokers: Set<Int32> =
             try isThrottled
             ? throttle.limit(targets, to: rate)

@@ -27,6 +27,14 @@ struct LagHistory {
 
     private(set) var groups: [String: Series] = [:]
 
+    /// The size of the samples and the names.
+    var byteCount: Int {
+        groups.reduce(0) { sum, group in
+            group.value.topics.reduce(sum + group.key.utf8.count) { $0 + $1.utf8.count }
+                + group.value.samples.count * MemoryLayout<(Int64, Int64)>.stride
+        }
+    }
+
     static let intervalMs: Int64 = 30_000
     static let maxGroups: Int = 500
     private static let keptMs: Int64 = 3_600_000

@@ -4,6 +4,7 @@ import ClusterMetadata
 import KafkaClient
 import Scheduling
 import Syscalls
+import Telemetry
 
 /// Fills the ``LagHistory`` of a broker that serves the API, on a thread of its own.
 ///
@@ -15,6 +16,7 @@ final class LagSampler: Sendable {
     /// Starts the thread; without one, the history stays empty.
     func start(_ broker: BrokerCore, connect: @escaping @Sendable (Caller) -> KafkaClient) {
         guard let caller = Caller(ownOf: broker) else { return }
+        let account: ServiceAccount = broker.memory.openAccount("lags")
         try? ThreadGroup.startDetached(name: "strom-lags") { [self] in
             while isStopping.wait(milliseconds: LagHistory.intervalMs, for: { $0 ? true : nil })
                 == nil
@@ -22,6 +24,7 @@ final class LagSampler: Sendable {
                 guard broker.image.topics[TopicName.consumerOffsets] != nil else { continue }
                 // A sample that fails leaves a gap in the charts.
                 try? sample(by: connect(caller))
+                account.enter(history.withLock { $0.byteCount } - account.byteCount)
             }
         }
     }

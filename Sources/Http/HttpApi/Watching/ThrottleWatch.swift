@@ -21,9 +21,10 @@ final class ThrottleWatch: Sendable {
 
     /// It is held during requests, so that no release comes between a new throttle and the start of its moves.
     private let watched: Lock<Watched?> = Lock(nil)
+    private let isStopping: Monitor<Bool> = Monitor(false)
     private let connect: @Sendable (Caller) -> KafkaClient
 
-    private static let intervalMs: Int = 500
+    private static let intervalMs: Int64 = 500
     private static let maxExtraPolls: Int = 10
 
     init(connect: @escaping @Sendable (Caller) -> KafkaClient) {
@@ -64,8 +65,15 @@ final class ThrottleWatch: Sendable {
         }
     }
 
+    func stop() {
+        isStopping.withLock { $0 = true }
+        isStopping.wakeAll()
+    }
+
     private func run() {
-        repeat { Thread.sleep(milliseconds: Self.intervalMs) } while settle()
+        while isStopping.wait(milliseconds: Self.intervalMs, for: { $0 ? true : nil }) == nil {
+            guard settle() else { return }
+        }
     }
 
     /// A refusal ends the watch too.

@@ -135,7 +135,7 @@ package struct MoveThrottle {
     }
 
     /// The replicas that the lists of all topics name one by one.
-    private func listedReplicas() throws -> [(partition: PartitionName, broker: Int32)] {
+    package func listedReplicas() throws -> [(partition: PartitionName, broker: Int32)] {
         var replicas: [(partition: PartitionName, broker: Int32)] = []
         for topic in try listingTopics() {
             for entry in try lists(of: topic).flatMap(\.entries) {

@@ -1,5 +1,8 @@
 """What brokers watch between calls: the lag of groups, and their own throttles."""
 
+import contextlib
+import re
+
 import pytest
 from lib.api import Api
 from lib.cluster import until
@@ -39,6 +42,24 @@ def test_overlapping_throttles_of_two_brokers_give_the_earlier_rate_back(cluster
     until(lambda: column(first.get("/moves")["throttles"], "bytesPerSecond") == [77000000], "only that rate is left")
 
 
+def test_a_new_rate_ends_with_the_move_although_the_operator_throttles_all_replicas(cluster):
+    api = admin(cluster)
+    create(api, "starred", replicas=1)
+    fill(api, "starred", 12, size=900000, client=CLIENT)
+    api.patch("/topics/starred/configs", {"configs": {f"{side}.replication.throttled.replicas": "*" for side in ("leader", "follower")}})
+    for broker in 1, 2, 3:
+        api.patch(f"/brokers/{broker}/configs", {"configs": {f"{side}.replication.throttled.rate": "1000" for side in ("leader", "follower")}})
+
+    def rates():
+        return column(api.get("/moves")["throttles"], "bytesPerSecond")
+
+    until(lambda: rates() == [1000] * 3, "the operator's rates")
+    api.post("/moves", {"steps": api.post("/moves/plan", {"goal": "place", "topics": [{"topic": "starred"}], "brokers": [1, 2, 3]})})
+    api.put("/moves/throttle", {"bytesPerSecond": 10**9})
+    until(lambda: api.get("/moves")["moves"] == [] and rates() == [1000] * 3, "the operator's rates are back")
+    api.delete("/moves/throttle")
+
+
 @pytest.mark.release
 def test_the_history_has_only_groups_that_the_caller_may_describe(cluster):
     api, carol = admin(cluster), Api(cluster.node(1), "carol:carol")
@@ -48,3 +69,6 @@ def test_the_history_has_only_groups_that_the_caller_may_describe(cluster):
     allow(api, "carol", "DESCRIBE CLUSTER kafka-cluster", "DESCRIBE TOPIC open", "DESCRIBE GROUP shown")
     until(lambda: len(api.get("/history/lags")["groups"]) == 2, "a sample of both", 120, 1)
     assert column(carol.get("/history/lags")["groups"], "group") == ["shown"]
+    with contextlib.closing(api.connect()) as connection:
+        connection.request("GET", "/metrics", headers=api.headers)
+        assert re.search(rb'strom_memory_bytes{account="lags"} [1-9]', connection.getresponse().read())
