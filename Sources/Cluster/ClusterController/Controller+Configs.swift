@@ -84,7 +84,7 @@ extension Controller {
 }
 
 extension Array {
-    /// Returns the patterns that these changes give to subscriptions to clients' metrics, and that do not compile.
+    /// Returns the patterns that these changes give to the names of topics or to subscriptions to clients' metrics, and that do not compile.
     ///
     /// Compiling them can take seconds, so it is done before the controller's lock is taken.
     fileprivate func invalidPatterns<Change>(
@@ -95,6 +95,11 @@ extension Array {
             for case ("match", let value?) in element.changes.map(setting) {
                 patterns.formUnion(
                     ClientMetricsSettings.conditions(value).compactMap { $0?.expression })
+            }
+        }
+        for element in self where element.resource == .allBrokers {
+            for case (TopicPolicy.patternName, let value?) in element.changes.map(setting) {
+                patterns.insert(value)
             }
         }
         return patterns.filter { RegularExpression($0) == nil }
@@ -235,7 +240,16 @@ extension Draft {
             changes, to: present,
             reach: resource == .allBrokers ? .allBrokers : .thisBroker,
             given: configuration.layers.given)
-        try TopicPolicy.checkPattern(in: changes)
+        let policy: TopicPolicy = TopicPolicy(values, given: configuration.layers.given)
+        for change in changes {
+            guard let text = change.value, values[change.name] != present[change.name] else {
+                continue
+            }
+            guard change.name != TopicPolicy.patternName || !invalidPatterns.contains(text) else {
+                throw .badValue(change.name, value: text, allowed: "a regular expression of RE2")
+            }
+            try policy.check(changed: change.name, of: resource)
+        }
         try checkModes(values, of: resource)
         try checkBalancing(values, of: resource)
         try checkMemory(

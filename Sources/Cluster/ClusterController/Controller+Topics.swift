@@ -55,6 +55,8 @@ extension Controller {
     ) throws(ClusterError) -> Decision<[(name: String, result: Result<CreatedTopic, ClusterError>)]>
     {
         let mentions: [(NewTopic, isRepeated: Bool)] = topics.firstMentions(by: \.name)
+        // Compiling can take seconds, so a new pattern is compiled before the controller's lock is taken.
+        _ = namePattern(of: latestPolicy)
         return try decide(within: allowance, now: now) { draft in
             // A topic with an invalid count takes time too, so it counts as one partition.
             let total: Int = topics.reduce(0) { $0 + max(draft.partitionCount(of: $1), 1) }
@@ -62,12 +64,12 @@ extension Controller {
                 return mentions.map { topic, _ in (topic.name, .failure(.tooManyPartitions)) }
             }
             var trial = draft
-            let policy: TopicPolicy = draft.rules.policy
+            let names: NamePattern = namePattern(of: draft.rules.policy)
             var results: [(name: String, result: Result<CreatedTopic, ClusterError>)] = []
             for (topic, isRepeated) in mentions {
                 do throws(ClusterError) {
                     guard !isRepeated else { throw .invalidRequest("Duplicate topic name.") }
-                    results.append((topic.name, .success(try trial.create(topic, under: policy))))
+                    results.append((topic.name, .success(try trial.create(topic, among: names))))
                     trial.noteExpiry(of: .topic(topic.name), now: now)
                 } catch {
                     results.append((topic.name, .failure(error)))
@@ -112,7 +114,7 @@ extension Controller {
 // MARK: - Creating
 
 extension Draft {
-    fileprivate mutating func create(_ topic: NewTopic, under policy: TopicPolicy)
+    fileprivate mutating func create(_ topic: NewTopic, among names: NamePattern)
         throws(ClusterError) -> CreatedTopic
     {
         try checkName(topic.name)
@@ -123,12 +125,9 @@ extension Draft {
         let partitions: NewPartitions =
             topic.assignments.isEmpty
             ? try spread(topic, with: backing) : .assigned(try assigned(topic))
-        // A replacement ends by creating its table again, so it must fail now if that would.
-        let isStage: Bool = overrides[TopicSettings.replacementName] != nil
-        let table: Substring? =
-            isStage ? topic.name.split(separator: TopicSettings.replacementInfix).first : nil
-        try policy.check(
-            new: table.map(String.init) ?? topic.name, partitions: partitions.count,
+        try rules.policy.check(
+            new: TopicPolicy.judgedName(of: topic.name, overrides), among: names,
+            partitions: partitions.count,
             replicas: backing == .replicas ? partitions.factor : nil, rules.resolve(overrides))
         let isMerged: Bool = definition.isMerged
         let input: String = topic.name + MergeInput.suffix

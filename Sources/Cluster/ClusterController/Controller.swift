@@ -26,6 +26,7 @@ package final class Controller: Sendable {
     let holds: Lock<BrokerHolds> = Lock(BrokerHolds())
     /// What brokers have reported of the logs of partitions without a leader.
     package let reportedLogs = Lock(ReportedLogs())
+    let lastNamePattern: Lock<NamePattern> = Lock(NamePattern(""))
 
     private struct State {
         /// The epoch of the metadata log in which this controller decides; nil if another one does.
@@ -84,6 +85,13 @@ package final class Controller: Sendable {
 
     /// All that it has decided, committed or not.
     package var latestImage: MetadataImage { state.withLock { $0.image } }
+
+    /// The rules for topics in the ``latestImage``.
+    var latestPolicy: TopicPolicy {
+        state.withLock {
+            TopicPolicy($0.image.overrides(of: .allBrokers), given: $0.configuration.layers.given)
+        }
+    }
 
     /// Begins to decide in an epoch.
     ///

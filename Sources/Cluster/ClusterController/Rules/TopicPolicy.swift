@@ -4,28 +4,41 @@ import Configuration
 /// The operator's rules for topics: a pattern for names, and bounds for partitions, replicas and retention.
 ///
 /// They judge only what a request gives a topic, so a topic that is older than a rule stays usable.
-final class TopicPolicy {
+struct TopicPolicy {
     static let patternName: String = "strom.topic.name.pattern"
 
     private let values: SettingValues
-    private let pattern: String
-    private let expression: RegularExpression?
 
     /// Takes what is set for all brokers, and what this controller was started with.
-    init(_ layers: BrokerLayers) {
-        values = SettingValues(BrokerLayers(cluster: layers.cluster, given: layers.given))
-        pattern = values.text(Self.patternName) ?? ""
-        expression = pattern.isEmpty ? nil : RegularExpression(pattern)
+    init(_ cluster: [String: String], given: [String: String]) {
+        values = SettingValues(BrokerLayers(cluster: cluster, given: given))
+    }
+
+    var pattern: String { values.text(Self.patternName) ?? "" }
+
+    /// Returns the name by which a new topic is judged.
+    ///
+    /// A replacement ends by creating its table again, so its temporary topic stands for the table. The name of such a
+    /// topic is the table's, the infix, and a time in hexadecimal digits.
+    static func judgedName(of topic: String, _ overrides: [String: String]) -> String {
+        let infix: String = TopicSettings.replacementInfix
+        let digits: Int = topic.reversed().prefix(while: \.isHexDigit).count
+        let table: String = String(topic.dropLast(digits + infix.count))
+        let isTemporary: Bool =
+            overrides[TopicSettings.replacementName] != nil && (1...16).contains(digits)
+            && topic.hasPrefix(table + infix) && !spares(table)
+        return isTemporary ? table : topic
     }
 
     /// Throws unless a topic may be created; `replicas` is nil for a diskless one.
     func check(
-        new topic: String, partitions: Int, replicas: Int?, _ settings: TopicConfiguration
+        new topic: String, among names: NamePattern, partitions: Int, replicas: Int?,
+        _ settings: TopicConfiguration
     ) throws(ClusterError) {
         guard !Self.spares(topic) else { return }
-        guard pattern.isEmpty || expression?.matches(topic) == true else {
+        guard names.allows(topic) else {
             throw .policyViolation(
-                "The name of a new topic must match \(pattern) (\(Self.patternName)).")
+                "The name of a new topic must match \(names.text) (\(Self.patternName)).")
         }
         try check(Int64(partitions), "partitions", as: "number of partitions")
         if let replicas { try check(Int64(replicas), "replicas", as: "replication factor") }
@@ -50,12 +63,18 @@ final class TopicPolicy {
         try check(time, "retention.ms", as: "retention.ms")
     }
 
-    /// Throws unless the changes leave a pattern that compiles.
-    static func checkPattern(in changes: [ConfigChange]) throws(SettingError) {
-        for change in changes where change.name == patternName {
-            guard let text = change.value, RegularExpression(text) == nil else { continue }
-            throw .badValue(patternName, value: text, allowed: "a regular expression of RE2")
+    /// Throws if a rule has got its new value for only one broker, or that leaves a minimum above its maximum.
+    func check(changed name: String, of resource: ConfigResource) throws(SettingError) {
+        guard name.hasPrefix("strom.topic."), BrokerSettings.row(name) != nil else { return }
+        guard resource == .allBrokers else {
+            throw .conflict([name], "\(name) is a setting of all brokers")
         }
+        guard name != Self.patternName else { return }
+        let bound: Substring = name.dropFirst("strom.topic.min.".count)
+        let (min, max): (String, String) = ("strom.topic.min.\(bound)", "strom.topic.max.\(bound)")
+        let (least, most): (Int64, Int64) = (values.number(min), values.number(max))
+        guard most >= 0, least > most else { return }
+        throw .conflict([min, max], "\(min) is \(least), which is more than \(max) (\(most))")
     }
 
     private func check(_ value: Int64, _ bound: String, as noun: String) throws(ClusterError) {

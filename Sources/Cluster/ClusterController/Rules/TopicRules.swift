@@ -34,7 +34,9 @@ struct TopicRules {
 
     var image: MetadataImage { draft.image }
 
-    var policy: TopicPolicy { TopicPolicy(draft.brokerLayers) }
+    var policy: TopicPolicy {
+        TopicPolicy(image.overrides(of: .allBrokers), given: draft.configuration.layers.given)
+    }
 
     /// Returns the overrides of a new topic, as they are stored.
     func overrides(ofNew topic: String, _ configs: [(name: String, value: String?)])
