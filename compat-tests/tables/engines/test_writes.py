@@ -292,7 +292,7 @@ def test_show_create_table_has_the_types_and_the_key_that_another_engine_has_dec
 
 
 def test_a_replacement_in_spark_keeps_what_it_does_not_name(spark):
-    create_table(spark, "shops", "id BIGINT, name STRING", **{"strom.lake": "iceberg", "topic.retention.bytes": 9000000})
+    create_table(spark, "shops", "id BIGINT, name STRING", **{"strom.lake": "iceberg", "topic.segment.bytes": 9000000})
     before = spark.api.get("/topics/shops")["configs"]
     spark.batch("REPLACE TABLE shops AS SELECT 1L id, 'b' name")
     spark.batch("INSERT INTO shops VALUES (1, 'c')")

@@ -46,7 +46,7 @@ def test_columns_are_added_widened_and_dropped_for_every_reader(api, format):
     create_table(api, name := f"people_{format}", column("n", "int"), column("email", "string", required=True), format=format)
     change(api, name, {"insert": {"id": 1, "n": 1, "email": "old@example.org"}})
     change(api, name, {"insert": {"id": 2}}, status=422)
-    alter(api, name, modify=[column("n", "long")], add=[column("city", "string")], drop=["email"], configs={"retention.ms": "5000000"})
+    alter(api, name, modify=[column("n", "long")], add=[column("city", "string")], drop=["email"], configs={"segment.ms": "5000000"})
     change(api, name, {"insert": {"id": 2, "n": 2**40, "city": "Oslo"}}, {"update": {"id": 1, "n": 2}})
     assert rows(api, name, "id", "n", "city")[0] == [(1, 2, None), (2, 2**40, "Oslo")]
     described = api.get(f"/topics/{name}/table")

@@ -146,12 +146,12 @@ def test_a_replaced_table_of_sums_has_only_the_new_ones(api):
 
 
 def test_a_repeated_replacement_finishes_one_that_has_lost_the_table(api):
-    load(api, "half", "id\n1\n", "--primary-key", "id", "--partitions", "2", "--config", "retention.ms=86400000")
+    load(api, "half", "id\n1\n", "--primary-key", "id", "--partitions", "2", "--config", "segment.ms=86400000")
     stale = api.put("/topics/half/replacement", {"columns": ID}, 201)["topic"]
     api.delete("/topics/half/table", topicId=api.get("/topics/half/table")["topicId"])
     load(api, "half", "id,n\n2,2\n", "--replace")
     assert (rows(api, "half"), names(api, "half")) == (["id,n", "2,2"], ["half"])
-    assert (own(api.broker, "half"), len(api.get("/topics/half")["partitions"])) == ({"retention.ms": "86400000"}, 2)
+    assert (own(api.broker, "half"), len(api.get("/topics/half")["partitions"])) == ({"segment.ms": "86400000"}, 2)
     api.post("/topics/half/replacement", {"from": stale}, 404)
     # A replacement spares a table that has taken the name since it began, and a drop takes its stage.
     stale = api.put("/topics/half/replacement", {"columns": ID}, 201)["topic"]

@@ -53,8 +53,10 @@ struct TableChange {
         func applySettings(onlyValidating: Bool) throws {
             guard !changes.isEmpty else { return }
             try ApiError.failing(with: 400) {
-                try SettingChanges(changes, of: .topic(topic), checkedBy: call.client).apply(
-                    onlyValidating: onlyValidating)
+                let checked: SettingChanges = try .init(
+                    changes, of: .topic(topic), checkedBy: call.client)
+                try checked.requireEffect()
+                try checked.apply(onlyValidating: onlyValidating)
             }
         }
         guard let schema = alteration.newSchema else {

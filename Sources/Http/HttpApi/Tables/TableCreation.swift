@@ -52,8 +52,13 @@ struct TableCreation {
             return try requireReplaceable(TableSubjects(of: topic, call), of: topic)
         } catch ClientError.refused(.topicAlreadyExists, _, _) {}
         // The controller does not look further at a topic that exists, so it is asked about another name.
+        // It judges the temporary topic of a replacement by the name of its table.
+        var marked: [String: String] = settings
+        if level >= ImpliedValues.clusterLevel { marked[TopicSettings.replacementName] = "{}" }
         do {
-            try createTopic("\(topic.prefix(200))-replacement", settings, onlyValidating: true)
+            try createTopic(
+                "\(topic.prefix(200))\(TopicSettings.replacementInfix)0", marked,
+                onlyValidating: true)
         } catch ClientError.refused(.topicAlreadyExists, _, _),
             ClientError.refused(.topicAuthorizationFailed, _, _)
         {
@@ -242,9 +247,12 @@ extension TableCreation {
             settings[ImpliedValues.name(for: name, at: call.broker.image.clusterVersion)] = value
         }
         settings.merge(old?.settings(forKey: key, withIndex: index == nil) ?? [:]) { $1 }
+        var given: [String: String] = [:]
         for (name, value) in try body["configs"].given?.entries() ?? [] {
-            settings[name] = try value.text()
+            given[name] = try value.text()
         }
+        try Self.requireEffect(of: given, beside: settings, isReplacement: old != nil, call)
+        settings.merge(given) { $1 }
         let (partitions, replicas) = try TopicCalls.size(in: body)
         self.init(
             schemas: table.schemas, generator: table.generator, settings: settings,
@@ -252,5 +260,25 @@ extension TableCreation {
                 partitions < 0 ? old?.partitions ?? -1 : partitions,
                 replicas < 0 ? old?.replicas ?? -1 : replicas
             ), call: call)
+    }
+
+    /// Throws for a given retention that would delete nothing, unless the topic has that value already.
+    private static func requireEffect(
+        of given: [String: String], beside stored: [String: String], isReplacement: Bool,
+        _ call: ApiCall
+    ) throws {
+        let topic: String = call.parameters[0]
+        let present: [String: String] = call.broker.image.overrides(of: .topic(topic))
+        let implied: [String: String] = ImpliedValues.applied(to: stored)
+        // A topic that becomes the table keeps its own settings, unless the table needs a key.
+        let kept: [String: String] = implied.merging(isReplacement ? [:] : present) {
+            $0 == "compact" ? $0 : $1
+        }
+        let all: [String: String] = kept.merging(given) { $1 }.filter {
+            !$0.key.contains("retention.") || given[$0.key] != nil && present[$0.key] != $0.value
+        }
+        guard let objection = call.client.idleRetention(ofNew: all) else { return }
+        try call.require(.write, onTopic: topic)
+        throw ApiError(400, "table \(topic): \(objection)")
     }
 }

@@ -276,7 +276,8 @@ def test_a_preview_counts_what_settings_would_delete(api: Api) -> None:
         return [(row["topic"], row["cause"], row["records"]) for row in rows if row["topic"].startswith("aging")]
 
     create(api, "aging", configs={"strom.lake": "iceberg"})
-    create(api, "aging-kept", configs={"cleanup.policy": "", "retention.ms": "1800000"})
+    create(api, "aging-kept", configs={"retention.ms": "1800000"})
+    api.patch("/topics/aging-kept/configs", {"configs": {"cleanup.policy": ""}})
     for topic in "aging", "aging-kept":
         fill(api, topic, 6, size=1000, start=HOUR_AGO)
         fill(api, topic, 4, size=1000)
