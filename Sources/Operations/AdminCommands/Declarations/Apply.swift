@@ -3,7 +3,6 @@ internal import ArgumentParser
 import Commands
 internal import Encoding
 import KafkaClient
-import SchemaClient
 import Security
 import Syscalls
 
@@ -60,11 +59,16 @@ struct Apply: ParsableCommand {
             })
         let steps: [Step] = plan.flatMap(\.steps)
         if !options.json { try Diff.print(plan) }
-        try check(plan, by: client)
+        let rules: [String] = steps.flatMap(\.replacedRules).map(\.key)
+        let needsNewRules: Bool = try check(plan, waiving: rules, by: client)
+        if needsNewRules, dryRun.isOn {
+            Notice.print("a part of the plan can be checked only under the new rules for topics")
+        }
         let applies: Bool = !steps.isEmpty && !dryRun.isOn
         do {
             if applies {
                 try confirm(plan)
+                if needsNewRules { try setRules(of: plan, by: client) }
                 try make(steps, by: client)
             }
         } catch {
@@ -88,11 +92,17 @@ struct Apply: ParsableCommand {
     }
 
     /// Reports all that would be refused, with its line.
-    private func check(_ plan: [Difference], by client: KafkaClient) throws {
+    ///
+    /// - Returns: whether one of the waived `rules` for topics refuses a step.
+    private func check(_ plan: [Difference], waiving rules: [String], by client: KafkaClient)
+        throws -> Bool
+    {
         let steps: [Step] = plan.flatMap(\.steps)
+        var breaksRule: Bool = false
         var refusals: [Failure] = plan.compactMap { difference in
             difference.objection.flatMap {
-                difference.steps.last?.source?.failure("topic \(difference.name): \($0)")
+                difference.steps.last?.source?.failure(
+                    "\(difference.type) \(difference.name): \($0)")
             }
         }
         for step in steps {
@@ -102,27 +112,31 @@ struct Apply: ParsableCommand {
             }
         }
         try StepSender(client: client, onlyValidates: true).send(steps) { step, error in
-            let failure: Failure = Self.failure(error)
-            refusals.append(step.source?.failure(failure.sentence) ?? failure)
+            let failure: Failure = Failure(describing: error)
+            // The controller names the rule that a topic breaks in parentheses.
+            if rules.contains(where: { failure.sentence.contains("(\($0))") }) {
+                breaksRule = true
+            } else {
+                refusals.append(step.source?.failure(failure.sentence) ?? failure)
+            }
         }
-        guard !refusals.isEmpty else { return }
+        guard !refusals.isEmpty else { return breaksRule }
         for failure in refusals.prefix(Self.maxRefusals) {
             try StandardStream.error.write(failure.text)
         }
-        let changesPolicy: Bool = steps.contains {
-            if case .single(.policy, _) = $0.action { true } else { false }
-        }
         throw Failure(
-            "nothing was changed, because the cluster refuses \(Count.of(refusals.count, "change"))",
-            advice: changesPolicy
-                ? "New rules for topics hold only after the plan. Apply them first if its topics need them."
-                : nil
+            "nothing was changed, because the cluster refuses \(Count.of(refusals.count, "change"))"
         )
     }
 
-    private static func failure(_ error: any Error) -> Failure {
-        (error as? ClientError).map(Failure.init) ?? (error as? RegistryError).map(Failure.init)
-            ?? error as? Failure ?? Failure("\(error)")
+    /// Sets the plan's rules for topics before all else, and puts the old ones back if the rest is refused under them.
+    private func setRules(of plan: [Difference], by client: KafkaClient) throws {
+        let steps: [Step] = plan.flatMap(\.steps).filter { !$0.replacedRules.isEmpty }
+        try make(steps, by: client)
+        do { _ = try check(plan, waiving: [], by: client) } catch {
+            try client.change(.allBrokers, steps.flatMap(\.replacedRules), onlyValidating: false)
+            throw error
+        }
     }
 
     private func confirm(_ plan: [Difference]) throws {
@@ -138,8 +152,8 @@ struct Apply: ParsableCommand {
             try StepSender(client: client, onlyValidates: false).send(steps)
         } catch {
             throw Failure(
-                Self.failure(error).sentence,
-                advice: "A part of the plan may be applied. The same command goes on with the rest."
+                error, leaving: "A part of the plan may be applied.",
+                advice: "The same command goes on with the rest."
             )
         }
     }

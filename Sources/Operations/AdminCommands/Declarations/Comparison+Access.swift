@@ -41,16 +41,14 @@ extension Comparison {
             return isOwn ? "this command may depend on it" : nil
         }
         return acls.filter { !present.contains($0.acl) }.map { acl, source in
-            guard acl.forbidsChangingAcls, acl.host == Acl.everywhere,
-                [asker.principal, Acl.everybody].contains(acl.principal)
-            else {
-                return Difference(
-                    action: .add, type: "acl", name: "\(acl)",
-                    steps: [Step(.addAcl(acl), for: source)])
-            }
+            // Without the DENY, the file's ALLOWs would grant more than it says, so all of the file is refused.
+            let locksOut: Bool =
+                acl.forbidsChangingAcls && acl.host == Acl.everywhere
+                && [asker.principal, Acl.everybody].contains(acl.principal)
             return Difference(
-                action: .manual, type: "acl", name: "\(acl)",
-                details: ["it can lock this command out; add it with strom acl add"])
+                action: .add, type: "acl", name: "\(acl)", steps: [Step(.addAcl(acl), for: source)],
+                objection: locksOut
+                    ? "it can lock this command out; first add it with `strom acl add`" : nil)
         }
             + extras.map { acl in
                 guard let reason = reason(toKeep: acl) else {

@@ -32,7 +32,7 @@ struct Comparison {
                 from: try client.configs(of: .allBrokers), resets: findsExtras, by: client)
         }
         if let schemas = file.schemas, !schemas.isEmpty {
-            all += try DeclaredSchema.differences(of: schemas, in: services.registry())
+            all += try SchemaPlan(for: services.registry()).differences(of: schemas)
         }
         return all
     }
@@ -126,14 +126,11 @@ struct Comparison {
                 action: .add, type: "topic", name: topic.name,
                 details: details.compactMap { $0 }
                     + topic.configs.sorted { $0.key < $1.key }.map { "\($0): \($1)" },
-                steps: [
-                    topic.table?.creation(of: topic, by: services.tables)
-                        ?? Step(.create(topic), for: topic.source)
-                ],
-                objection: client.idleRetention(
-                    ofNew: topic.configs.merging(
-                        topic.table?.key.isEmpty == false ? ["cleanup.policy": "compact"] : [:]
-                    ) { own, _ in own }))
+                steps: topic.table?.creation(of: topic, by: services.tables, client)
+                    ?? [Step(.create(topic), for: topic.source)],
+                // The HTTP API checks the settings of a table.
+                objection: topic.table == nil
+                    ? client.idleRetention(ofNew: topic.activeConfigs) : nil)
         }
     }
 
@@ -183,7 +180,8 @@ struct Comparison {
                 "\($0): \(own[$0] ?? "(default)") -> \($1 ?? "(default)")"
             }
             difference.steps.append(Step(.configure(topic.name, changes), for: topic.source))
-            difference.objection = SettingChanges.idleRetention(in: changes, beside: present.values)
+            difference.objection = SettingChanges.idleRetention(
+                in: changes.filter { !topic.idle.contains($0.key) }, beside: present.values)
         }
         return (difference.steps.isEmpty ? [] : [difference]) + others
     }

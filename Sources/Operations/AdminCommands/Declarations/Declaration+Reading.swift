@@ -111,7 +111,8 @@ extension DeclaredTopic {
         let members: [String: DocumentValue] = try item.members(
             of: "a topic",
             known: [
-                "name", "partitions", "replicas", "configs", "kind", "columns", "key", "format",
+                "name", "partitions", "replicas", "configs", "idle_configs", "kind", "columns",
+                "key", "format",
             ])
         guard let name = try members["name"]?.text("name") else {
             throw item.failure("the topic has no name")
@@ -134,6 +135,14 @@ extension DeclaredTopic {
                     "\(key) is set by Strom's own commands", advice: "Leave it out.")
             }
             configs[key] = try value.setting(key, of: TopicSettings.row(key))
+        }
+        let retentions: [String] = ImpliedValues.retention.flatMap { [$0, "local.\($0)"] }
+        for (key, value) in try members["idle_configs"]?.members(
+            of: "idle_configs", known: retentions) ?? [:]
+        {
+            guard configs[key] == nil else { throw value.failure("\(key) is also in configs") }
+            configs[key] = try value.setting(key, of: TopicSettings.row(key))
+            idle.insert(key)
         }
     }
 }

@@ -101,7 +101,8 @@ extension DeclaredTopic {
         let members: [(String, JSON?)] = [
             ("name", .string(name)), ("kind", kind.map { .string($0.rawValue) }),
             ("partitions", partitions.map { JSON($0) }), ("replicas", replicas.map { JSON($0) }),
-            ("configs", configs.isEmpty ? nil : configs.json),
+            ("configs", activeConfigs.isEmpty ? nil : activeConfigs.json),
+            ("idle_configs", idle.isEmpty ? nil : idleConfigs.json),
         ]
         return .object(
             members.compactMap { name, value in value.map { (name, $0) } } + (table?.members ?? []))

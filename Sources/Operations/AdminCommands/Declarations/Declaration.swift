@@ -46,11 +46,17 @@ struct DeclaredTopic {
     var partitions: Int32?
     var replicas: Int16?
     var configs: [String: String] = [:]
+    /// The names of those `configs` that are retentions which the topic has on purpose, although they delete nothing.
+    var idle: Set<String> = []
     var kind: Kind?
     /// Nil unless the file has the columns of this table.
     var table: DeclaredTable?
     /// Where the file has it.
     var source: DocumentValue?
+
+    var activeConfigs: [String: String] { configs.filter { !idle.contains($0.key) } }
+
+    var idleConfigs: [String: String] { configs.filter { idle.contains($0.key) } }
 
     /// Whether a file may have a setting; Strom's tools set marks and implied values, and moves set their throttles.
     static func isDeclarable(_ setting: String) -> Bool {

@@ -84,10 +84,13 @@ struct DeclaredSettings {
             $0.key < $1.key
         }
         guard !changes.isEmpty else { return nil }
+        func old(_ key: String) -> String? { own.first { $0.name == key }?.value }
         let steps: [Step] = Dictionary(grouping: changes) { $0.key.hasPrefix("strom.topic.") }.map {
             isPolicy, part in
-            let action: Step.Action = .single(isPolicy ? .policy : .settings(resource, part)) {
-                onlyValidates in
+            let kind: Step.Kind =
+                isPolicy
+                ? .policy(replacing: part.map { ($0.key, old($0.key)) }) : .settings(resource, part)
+            let action: Step.Action = .single(kind) { onlyValidates in
                 let checked: SettingChanges = try .init(part, of: resource, checkedBy: client)
                 try checked.requireEffect()
                 try checked.apply(onlyValidating: onlyValidates)
@@ -98,7 +101,7 @@ struct DeclaredSettings {
             action: .change, type: resource == .allBrokers ? "brokers" : "group",
             name: resource == .allBrokers ? "all" : group,
             details: changes.map { key, value in
-                "\(key): \(own.first { $0.name == key }?.value ?? "(default)") -> \(value ?? "(default)")"
+                "\(key): \(old(key) ?? "(default)") -> \(value ?? "(default)")"
             }, steps: steps)
     }
 }

@@ -1,6 +1,7 @@
 import Administration
 import Commands
 internal import Encoding
+import KafkaClient
 import TableFiles
 import TableWriting
 
@@ -62,15 +63,23 @@ struct DeclaredTable {
             + [("columns", .array(columns.map(Self.json)))]
     }
 
-    func creation(of topic: DeclaredTopic, by access: @escaping Access) -> Step {
+    /// A new table takes no idle retention, so a second step sets those.
+    func creation(of topic: DeclaredTopic, by access: @escaping Access, _ client: KafkaClient)
+        -> [Step]
+    {
         let sizes: [(String, JSON?)] = [
             ("partitions", topic.partitions.map { JSON($0) }),
             ("replicas", topic.replicas.map { JSON($0) }),
         ]
         let body: [(String, JSON)] =
             members + sizes.compactMap { name, value in value.map { (name, $0) } }
-            + [("configs", .object(topic.configs.map { ($0, .string($1)) }))]
-        return Self.step("PUT", body, of: topic, by: access)
+            + [("configs", .object(topic.activeConfigs.map { ($0, .string($1)) }))]
+        let rest: Step.Action = .single(.table) { onlyValidates in
+            guard !onlyValidates, !topic.idle.isEmpty else { return }
+            try client.change(
+                .topic(topic.name), topic.idleConfigs.map { ($0, $1) }, onlyValidating: false)
+        }
+        return [Self.step("PUT", body, of: topic, by: access), Step(rest, for: topic.source)]
     }
 
     /// What an existing table needs; with `findsExtras`, its further columns are a difference too.

@@ -42,9 +42,10 @@ struct Diff: ParsableCommand {
         try options.json
             ? Output.print(.object([("differences", .array(differences.map(\.json)))]))
             : Self.print(differences)
-        if declarations.contains(where: { $0.topics != nil && $0.scope == nil }), !ignoreExtra {
-            try client.requireAllTopics()
+        let prefixes: [String] = declarations.filter { $0.topics != nil }.flatMap {
+            $0.scope?.topics ?? [""]
         }
+        if !prefixes.isEmpty, !ignoreExtra { try client.requireAllTopics(under: prefixes) }
         guard differences.isEmpty else { throw Failure("", exitCode: Self.exitCode) }
     }
 

@@ -18,7 +18,7 @@ struct Difference {
     var steps: [Step] = []
     /// What the steps destroy or open, so that they need a confirmation.
     var losses: [Loss] = []
-    /// Why a step would have no effect, so that the plan is refused.
+    /// Why the plan is refused, although brokers would take the steps.
     var objection: String?
 
     var lines: [String] {

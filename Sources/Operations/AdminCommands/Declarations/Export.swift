@@ -59,6 +59,12 @@ struct Export: ParsableCommand {
             }
         }
         if withSchemas || only.contains(.schemas) { try addSchemas(to: &file) }
+        let lacksSchemas: Bool =
+            file.topics?.contains { $0.kind == .table } == true
+            || only.isEmpty && !forKafka && (try? client.hasTopic(SchemasTopic.name)) == true
+        if !withSchemas, !only.contains(.schemas), lacksSchemas {
+            Notice.print("schemas and the columns of tables are left out; --with-schemas adds them")
+        }
         try Output.print(verbatim: options.json ? file.jsonLines : file.yamlLines)
         if file.topics != nil { try client.requireAllTopics() }
     }
@@ -134,9 +140,9 @@ struct Export: ParsableCommand {
 extension Declaration.Section: ExpressibleByArgument {}
 
 extension KafkaClient {
-    /// Throws if the cluster hides topics from this user.
-    func requireAllTopics() throws {
-        guard try mayHideTopics() else { return }
+    /// Throws if the cluster hides topics with one of these prefixes from this user.
+    func requireAllTopics(under prefixes: [String] = [""]) throws {
+        guard try mayHideTopics(under: prefixes) else { return }
         throw Failure(
             "this leaves out the topics that you may not describe",
             advice: "A user with DESCRIBE on all topics gets the whole answer.")

@@ -65,7 +65,7 @@ struct PresentTopic {
         return values
     }
 
-    /// Whether a value of its own is a retention that deletes nothing, also after these changes; a file leaves that out.
+    /// Whether a value of its own is a retention that deletes nothing, also after these changes.
     func isIdle(_ key: String, under changes: [String: String] = [:]) -> Bool {
         guard key.contains("retention.") else { return false }
         var others: [String: String] = values.merging(changes) { $1 }
@@ -86,7 +86,7 @@ struct PresentTopic {
     /// The topic as a file has it, also with the implied values that make a new topic merged, diskless or protected.
     var declaration: DeclaredTopic {
         let definition: TopicDefinition = definition
-        var configs: [String: String] = own.filter { !isIdle($0.key) }
+        var configs: [String: String] = own
         for setting in settings
         where ImpliedValues.lasting.contains(setting.name) && setting.impliedValue != nil
             && setting.value != TopicSettings.row(setting.name)?.fallback
@@ -96,7 +96,7 @@ struct PresentTopic {
         }
         return DeclaredTopic(
             name: name, partitions: partitions, replicas: definition.isDiskless ? nil : replicas,
-            configs: configs,
+            configs: configs, idle: Set(configs.keys.filter { isIdle($0) }),
             kind: definition.isMirror ? .mirror : definition.isCreatedTable ? .table : nil)
     }
 
@@ -107,13 +107,13 @@ struct PresentTopic {
         var configs: [String: String] = [:]
         for setting in settings
         where TopicSettings.portable.contains(setting.name)
-            && (setting.isOfTopic || !setting.hasDefaultValue) && !isIdle(setting.name)
+            && (setting.isOfTopic || !setting.hasDefaultValue && !isIdle(setting.name))
         {
             configs[setting.name] = setting.value
         }
         return DeclaredTopic(
             name: name, partitions: partitions, replicas: definition.isDiskless ? nil : replicas,
-            configs: configs)
+            configs: configs, idle: Set(configs.keys.filter { isIdle($0) }))
     }
 
     /// The declared settings that it does not have, by name.

@@ -20,7 +20,7 @@ struct Scope {
         case cluster
     }
 
-    private let topics: [String]
+    let topics: [String]
     private let groups: [String]
     private let principals: [String]
     let source: DocumentValue

@@ -23,8 +23,8 @@ struct Step {
     enum Kind {
         case settings(ConfigResource, [(key: String, value: String?)])
         case table, schema, password
-        /// The rules for new topics, which the file's own older topics need not keep.
-        case policy
+        /// The rules for new topics, which the file's own older topics need not keep; it has the values that it replaces.
+        case policy(replacing: [(key: String, value: String?)])
     }
 
     let action: Action
@@ -57,6 +57,11 @@ struct Step {
         case .removeAcl(let acl):
             acl.pattern.type == .cluster ? 15 : acl.permission == .deny ? 14 : 13
         }
+    }
+
+    /// The rules for topics that it changes, with their old values.
+    var replacedRules: [(key: String, value: String?)] {
+        if case .single(.policy(let old), _) = action { old } else { [] }
     }
 
     /// Nil if it cannot cause a loss.

@@ -54,17 +54,8 @@ struct SchemaAdd: ParsableCommand {
         _ schema: RegisteredSchema, under subject: String, _ client: RegistryClient
     ) throws {
         let version = try? client.version(of: schema, under: subject, normalize: source.normalize)
-        var reasons: [String] = []
-        do throws(RegistryError) {
-            if version == nil {
-                reasons = try client.incompatibilities(
-                    of: schema, with: subject, version: nil, normalize: source.normalize)
-            }
-        } catch {
-            guard error.isMissing else { throw error }
-        }
-        guard reasons.isEmpty else {
-            throw Failure("the schema is not compatible: \(reasons.joined(separator: "; "))")
+        if version == nil {
+            try client.requireCompatible(schema, with: subject, normalize: source.normalize)
         }
         guard !options.json else {
             return try Output.print(

@@ -90,6 +90,27 @@ def test_pruning_asks_before_it_revokes_and_leaves_the_caller_its_access(broker_
     assert [acl["principal"] for acl in json.loads(rights.admin(broker, "export", "--json"))["acls"]] == ["User:mover"]
 
 
+def test_a_file_with_a_deny_that_locks_the_caller_out_opens_nothing(broker_with):
+    broker = broker_with(rights.PROTECTED)
+    text = """acls:
+      - {principal: 'User:*', operation: alter, resource_type: cluster}
+      - {principal: admin, permission: deny, operation: alter, resource_type: cluster}"""
+    refused = rights.run(broker, "apply", "-", "--yes", text=text)
+    assert json.loads(rights.admin(broker, "export", "--json"))["acls"] == []
+    assert refused.returncode == 1 and "line 3: acl DENY" in refused.stderr and "strom acl add" in refused.stderr, refused
+    rights.admin(broker, "acl", "add", "--deny", "admin", "--operation", "alter", "--cluster", "--yes")
+    rights.admin(broker, "apply", "-", text=text)
+
+
+def test_a_diff_says_that_topics_of_its_scope_may_be_hidden(broker_with):
+    broker = broker_with(rights.PROTECTED)
+    rights.admin(broker, "topic", "create", "shop.secret")
+    rights.admin(broker, "acl", "add", "--allow", "mover", "--operation", "all", "--topic", "stock.", "--pattern", "prefixed")
+    shop, stock = (rights.run(broker, "diff", "-", user="mover", text=f"scope: {{topics: [{team}.]}}\ntopics: []") for team in ("shop", "stock"))
+    assert shop.returncode == 1 and "may not describe" in shop.stderr, shop
+    assert stock.returncode == 0, stock
+
+
 def test_a_changelog_stays_if_its_group_is_hidden(broker_with):
     broker = broker_with(rights.PROTECTED)
     rights.admin(broker, "topic", "create", "totals-counts-changelog", "old")

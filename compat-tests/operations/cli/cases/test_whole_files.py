@@ -80,7 +80,7 @@ def test_an_edited_file_changes_columns_schemas_and_settings_or_nothing(broker_w
     assert json.loads(strom(broker, "table", "read", "prices", "--json"))["cents"] == 300
 
 
-def test_an_export_refuses_references_whose_numbers_would_change(api):
+def test_an_export_keeps_a_reference_whose_version_gets_another_number(api, broker_with):
     def add(subject, text, *more):
         strom(api.broker, "schema", "add", subject, "-", "--type", "protobuf", *more, text=f'syntax = "proto3"; {text}')
 
@@ -88,7 +88,68 @@ def test_an_export_refuses_references_whose_numbers_would_change(api):
     add("money", "message Money { int64 cents = 1; string unit = 2; }")
     add("bill", 'import "money.proto"; message Bill { Money sum = 1; }', "--reference", "money.proto=money:2")
     strom(api.broker, "schema", "delete", "money", "--version", "1")
-    assert "version 2 of money" in strom(api.broker, "export", "--with-schemas", code=1)
+    exported, second = strom(api.broker, "export", "--with-schemas"), broker_with(SERVED)
+    strom(second, "apply", "-", text=exported)
+    for broker in api.broker, second:
+        strom(broker, "diff", "-", text=exported)
+    assert json.loads(strom(second, "export", "--only", "schemas", "--json"))["schemas"][1]["references"][0]["version"] == 1
+
+
+def test_versions_that_do_not_fit_each_other_are_refused_before_any_change(api):
+    def file(*kinds, **more):
+        versions = [{"subject": "s", "type": "avro", "schema": json.dumps(kind)} for kind in kinds]
+        return json.dumps({"topics": [{"name": "t"}], "schemas": [*versions[:-1], versions[-1] | more]})
+
+    assert "not compatible" in strom(api.broker, "apply", "-", text=file("int", "boolean"), code=1)
+    assert "t" not in strom(api.broker, "topic", "list").split() and strom(api.broker, "schema", "list", "--json").strip() == "[]"
+    strom(api.broker, "apply", "-", text=file("int", "long"))
+    assert "not compatible" in strom(api.broker, "apply", "-", text=file("int", "long", "double", compatibility="full"), code=1)
+    assert "FULL" not in strom(api.broker, "export", "--with-schemas")
+    strom(api.broker, "apply", "-", text=file("int", "long", "boolean", compatibility="none"))
+
+
+def test_an_export_has_versions_that_are_older_than_their_level(api, broker_with):
+    for kind in '"int"', '"long"':
+        strom(api.broker, "schema", "add", "s", "-", "--type", "avro", text=kind)
+    strom(api.broker, "apply", "-", text="schemas: [{subject: s, compatibility: full}]")
+    exported, second = strom(api.broker, "export", "--with-schemas"), broker_with(SERVED)
+    strom(second, "apply", "-", text=exported)
+    assert strom(second, "export", "--with-schemas") == exported and exported.count("checked: false") == 1
+
+
+def test_a_plan_can_use_the_rule_that_it_loosens(broker):
+    text = "brokers: {strom.topic.max.partitions: %d}\ntopics: [{name: wide, partitions: %d}]"
+    strom(broker, "config", "set", "--broker", "all", "strom.topic.max.partitions=2")
+    before = strom(broker, "export")
+    assert "at most 4" in strom(broker, "apply", "-", text=text % (4, 5), code=1)
+    assert "only under the new rules" in said(broker, "apply", "-", "--dry-run", text=text % (4, 4))
+    until(lambda: strom(broker, "export") == before, "the old rule is back")
+    strom(broker, "apply", "-", text=text % (4, 4))
+    strom(broker, "diff", "-", text=text % (4, 4))
+
+
+def test_an_export_has_idle_retentions_and_says_what_it_leaves_out(api, broker_with):
+    strom(api.broker, "topic", "create", "plain", "--config", "retention.ms=400d")
+    strom(api.broker, "table", "load", "keyed", "-", "--primary-key", "id", "--config", "retention.ms=1000000000",
+          "--config", "cleanup.policy=compact,delete", text="id\n1\n")
+    for topic in "plain", "keyed":
+        strom(api.broker, "config", "set", "--topic", topic, "cleanup.policy=compact", "--yes")
+    assert "--with-schemas" in run(api.broker, "export", code=0).stderr
+    exported, second = run(api.broker, "export", "--with-schemas", code=0), broker_with(SERVED)
+    assert exported.stderr == "" and exported.stdout.count("idle_configs") == 2
+    strom(second, "apply", "-", text=exported.stdout)
+    assert strom(second, "export", "--with-schemas") == exported.stdout
+
+
+def test_no_new_topic_or_table_takes_a_retention_without_effect(api):
+    idle = {"cleanup.policy": "compact", "retention.ms": "1000"}
+    assert "would delete nothing" in api.post("/topics", {"topic": "t", "configs": idle}, status=400)["message"]
+    load = (api.broker, "table", "load", "t", "-", "--config", "retention.ms=86400000")
+    for more in [], ["--dry-run"]:
+        assert "would delete nothing" in strom(*load, "--primary-key", "id", *more, text="id\n1\n", code=1)
+    strom(*load, text="id\n1\n")
+    strom(*load, "--replace", "--primary-key", "id", text="id\n1\n")
+    assert "would delete nothing" in api.patch("/topics/t/table", {"configs": {"retention.ms": "5"}}, status=400)["message"]
 
 
 def test_a_password_is_set_again_only_on_request(broker_with):
