@@ -49,6 +49,8 @@ struct TopicElect: ParsableCommand {
     @Option(help: ArgumentHelp("Read the partitions from this file.", valueName: "file"))
     var fromFile: FilePath?
 
+    @OptionGroup var consent: LossConsent
+
     @OptionGroup var dryRun: DryRun
 
     @OptionGroup var options: ClientOptions
@@ -74,6 +76,13 @@ struct TopicElect: ParsableCommand {
                 .run(named + listed, dryRun, asJSON: options.json)
         }
         let chosen: [PartitionName]? = partitions.isEmpty && fromFile == nil ? nil : named + listed
+        if unclean {
+            try consent.obtain(dryRun) {
+                try preview(chosen, by: client).filter { $0.code == .none }.map {
+                    Loss(.uncleanElection, of: "\(PartitionName($0.topic, $0.partition))")
+                }
+            }
+        }
         let outcomes =
             try dryRun.isOn
             ? preview(chosen, by: client) : client.electLeaders(of: chosen, unclean: unclean)

@@ -53,6 +53,8 @@ struct TopicReassign: ParsableCommand {
     @Flag(help: "Cancel the moves and their throttle, and leave the partitions where they were.")
     var cancel = false
 
+    @OptionGroup var consent: LossConsent
+
     @OptionGroup var dryRun: DryRun
 
     @Flag(help: "Only print what would move, as a file for --from-file.")
@@ -108,6 +110,7 @@ struct TopicReassign: ParsableCommand {
         let directories: DirectoryMoves = try DirectoryMoves(entries, by: client)
         if replicas == nil, !cancel { MoveOptions.warnOfFullDisks(targets, options) }
         if dryRun.isOn, !export { try client.require(onCluster: .alter) }
+        if !export { try consent.obtain(dryRun) { try losses(of: targets, by: client) } }
         if cancel, dryRun.isOn {
             let moving: Set<PartitionName> = Set(try client.moves().map(\.name))
             return try PartitionOutcome.report(
@@ -129,6 +132,22 @@ struct TopicReassign: ParsableCommand {
             done: cancel ? "cancelled" : moves.isAwaited ? "moved" : "started",
             unneeded: .noReassignmentInProgress, because: "not moving", nothing: "nothing to do",
             asJSON: options.json)
+    }
+
+    /// The topics of which a partition is to have fewer replicas.
+    private func losses(of targets: [PartitionName: [Int32]?], by client: KafkaClient) throws
+        -> [Loss]
+    {
+        let adding: [PartitionName: Int] = Dictionary(
+            try client.moves().map { ($0.name, $0.adding.count) }
+        ) { $1 }
+        return try client.metadata(of: nil).topics.filter { topic in
+            topic.partitions.contains { partition in
+                let name: PartitionName = .init(topic.name ?? "", partition.partitionIndex)
+                let count: Int = partition.replicaNodes.count - adding[name, default: 0]
+                return (targets[name] ?? nil)?.count ?? count < count
+            }
+        }.map { Loss(.replicas, of: $0.name) }
     }
 
     private func start(

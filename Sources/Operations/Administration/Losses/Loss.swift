@@ -10,8 +10,10 @@ package struct Loss {
         case unknown(setting: String)
         case topic
         case oldestRecords
-        /// A compacted topic gets more partitions.
-        case keys
+        /// A partition gets a leader that was not in sync.
+        case uncleanElection
+        /// A compacted topic gets more partitions; Apache Kafka has no rescaling.
+        case keys(canRescale: Bool)
         /// A topic with an upsert table gets more partitions.
         case upsertKeys
         case replicas
@@ -85,11 +87,13 @@ package struct Loss {
             return ("can", "delete records of \(name) that \(setting) has kept")
         case .topic: return ("delete", "\(name) with all its records" + amount("record"))
         case .oldestRecords: return ("delete", "the oldest records of \(name)" + amount("record"))
-        case .keys:
+        case .uncleanElection:
+            return ("can", "lose the newest records of \(name), which its new leader may lack")
+        case .keys(let canRescale):
             return (
                 "send",
-                "keys of \(name) to other partitions, away from their old records\(amount("record")); "
-                    + "`strom topic rescale` moves those too"
+                "keys of \(name) to other partitions, away from their old records\(amount("record"))"
+                    + (canRescale ? "; `strom topic rescale` moves those too" : "")
             )
         case .upsertKeys:
             return (
@@ -168,7 +172,8 @@ package struct Loss {
         case .settings, .unknown, .topic, .oldestRecords, .keys, .upsertKeys, .replicas, .table,
             .truncation, .rows:
             true
-        case .lakeTable, .erasure, .schemas, .offsets, .reset, .transaction, .password, .permission,
+        case .uncleanElection, .lakeTable, .erasure, .schemas, .offsets, .reset, .transaction,
+            .password, .permission,
             .denial, .lastAcl, .ownAccess:
             false
         }
@@ -179,7 +184,7 @@ package struct Loss {
         case .settings(let loss): loss.names.cause
         case .unknown: "unknown"
         case .topic: "topic"
-        case .oldestRecords: "records"
+        case .oldestRecords, .uncleanElection: "records"
         case .keys, .upsertKeys: "keys"
         case .table, .truncation, .rows, .lakeTable, .erasure: "rows"
         case .schemas: "schemas"

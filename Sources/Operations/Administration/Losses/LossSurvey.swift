@@ -1,6 +1,6 @@
 import Configuration
 package import KafkaClient
-package import KafkaMessages
+import KafkaMessages
 package import KafkaProtocol
 package import Security
 
@@ -63,6 +63,7 @@ package struct LossSurvey {
             settings = known
             return known
         }
+        lazy var isStrom: Bool = (try? client.features().contains(where: \.isStrom)) == true
         var upsertTopics: Set<String>?
         func upserted() -> Set<String> {
             let known: Set<String> = upsertTopics ?? lake.upsertTopics()
@@ -90,7 +91,8 @@ package struct LossSurvey {
                 let partitions: [PartitionName] = poll.partitions(of: topic)
                 let count: Int64? = Self.count(partitions, in: ranges)
                 if count != 0, isCompacted != false {
-                    return [Loss(.keys, of: topic, count: count, isSideEffect: isCompacted == true)]
+                    let cause: Loss.Cause = .keys(canRescale: isStrom)
+                    return [Loss(cause, of: topic, count: count, isSideEffect: isCompacted == true)]
                 }
                 // The table also has the keys of records that have expired.
                 let wasWritten: Bool = partitions.contains { ranges[$0]?.upperBound != 0 }

@@ -1,5 +1,6 @@
 """No command destroys or opens something unasked, and none accepts a value that has no effect."""
 
+import json
 import os
 import pty
 import signal
@@ -9,7 +10,7 @@ import time
 import pytest
 from confluent_kafka import Producer
 from lib import commands
-from lib.cluster import Cluster
+from lib.cluster import Cluster, until
 from lib.commands import said, strom
 from lib.declared import own
 from lib.mirror import rights
@@ -250,3 +251,27 @@ def test_a_value_that_a_topic_has_already_passes(broker):
     assert "line 1: topic prices: retention.ms would delete nothing" in strom(broker, "apply", "-", text=text % "2d", code=1)
     strom(broker, "apply", "-", text=text % "1d")
     assert own(broker, "prices")["segment.bytes"] == str(64 << 20)
+
+
+def test_a_terminal_is_asked_before_replicas_go_and_before_an_unclean_election(cluster_of):
+    cluster = cluster_of(3)
+    first, second, third = cluster.nodes
+    fill(first, "orders", [0])
+    strom(first, "topic", "reassign", "orders", "--to", "2,3")
+    assert "deletes replicas of orders" in answering("no", first, "topic", "reassign", "orders", "--to", "2").stderr
+    assert "replicas of orders" not in said(first, "topic", "reassign", "orders", "--to", "3,2", "--dry-run")
+
+    def partition():
+        return json.loads(strom(first, "topic", "describe", "orders", "--json"))[0]["partitions"][0]
+
+    assert partition()["replicas"] == [2, 3]
+    third.stop()
+    until(lambda: partition()["isr"] == [2], "the follower leaves")
+    strom(first, "produce", "orders", text="newer\n")
+    second.stop()
+    third.start()
+    until(lambda: "can lose the newest records of orders:0" in commands.run(first, "topic", "elect", "orders", "--unclean", "--dry-run").stderr, "a candidate")
+    assert answering("no", first, "topic", "elect", "orders", "--unclean").returncode == 1
+    assert partition()["leader"] is None
+    assert answering("yes", first, "topic", "elect", "orders", "--unclean").returncode == 0
+    until(lambda: partition()["leader"] == 3, "the election")

@@ -9,7 +9,7 @@ import Syscalls
 /// have no such option, so they never ask.
 package struct LossConsent: ParsableArguments {
     @Flag(help: "Do not ask, and accept every loss.")
-    var yes: Bool = false
+    package var yes: Bool = false
 
     /// So many are printed; a default for all brokers can affect thousands of topics.
     private static let maxLines: Int = 20
