@@ -257,7 +257,7 @@ def test_a_terminal_is_asked_before_replicas_go_and_before_an_unclean_election(c
     cluster = cluster_of(3)
     first, second, third = cluster.nodes
     fill(first, "orders", [0])
-    strom(first, "topic", "reassign", "orders", "--to", "2,3")
+    strom(first, "topic", "reassign", "orders", "--to", "2,3", "--wait")
     assert "deletes replicas of orders" in answering("no", first, "topic", "reassign", "orders", "--to", "2").stderr
     assert "replicas of orders" not in said(first, "topic", "reassign", "orders", "--to", "3,2", "--dry-run")
 
@@ -265,12 +265,12 @@ def test_a_terminal_is_asked_before_replicas_go_and_before_an_unclean_election(c
         return json.loads(strom(first, "topic", "describe", "orders", "--json"))[0]["partitions"][0]
 
     assert partition()["replicas"] == [2, 3]
-    third.stop()
-    until(lambda: partition()["isr"] == [2], "the follower leaves")
+    third.end()
+    until(lambda: partition()["inSync"] == [2], "the follower leaves")
     strom(first, "produce", "orders", text="newer\n")
-    second.stop()
+    second.end()
     third.start()
-    until(lambda: "can lose the newest records of orders:0" in commands.run(first, "topic", "elect", "orders", "--unclean", "--dry-run").stderr, "a candidate")
+    until(lambda: "could lose the newest records of orders:0" in commands.run(first, "topic", "elect", "orders", "--unclean", "--dry-run").stderr, "a candidate")
     assert answering("no", first, "topic", "elect", "orders", "--unclean").returncode == 1
     assert partition()["leader"] is None
     assert answering("yes", first, "topic", "elect", "orders", "--unclean").returncode == 0
