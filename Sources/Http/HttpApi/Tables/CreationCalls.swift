@@ -15,7 +15,7 @@ enum CreationCalls {
         return [
             Endpoint("GET", "/sql-tables") { .json(try list($0)) },
             Endpoint("PUT", "/topics/{topic}/table") { try create($0) },
-            Endpoint("DELETE", "/topics/{topic}/table", query: ["lake", "topicId"]) {
+            Endpoint("DELETE", "/topics/{topic}/table", query: ["lake", "topicId", "dryRun"]) {
                 .json(try drop($0))
             },
             Endpoint("GET", replacement) { .json(try TableReplacement($0).describe()) },
@@ -92,9 +92,11 @@ enum CreationCalls {
             return id
         }
         let dropsLake: Bool = try call.query.word("lake", of: ["keep", "drop"]) == "drop"
+        let isDryRun: Bool = try call.query.flag("dryRun")
         let outcome: TableDrop.Outcome = try TableDrop(of: topic, id: id, call).run(
-            withLake: dropsLake)
-        let stages: [String] = try id == nil ? TableReplacement(call).dropStages() : []
+            withLake: dropsLake, isDryRun: isDryRun)
+        let stages: [String] =
+            try id == nil ? TableReplacement(call).dropStages(isDryRun: isDryRun) : []
         guard !outcome.isEmpty || !stages.isEmpty else {
             throw ApiError(
                 404, "there is no table \(topic)", advice: "`strom table list` shows all tables.")

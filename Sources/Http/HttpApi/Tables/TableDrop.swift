@@ -62,22 +62,26 @@ struct TableDrop {
     }
 
     @discardableResult
-    func run(withLake: Bool) throws -> Outcome {
+    func run(withLake: Bool, isDryRun: Bool = false) throws -> Outcome {
         var outcome: Outcome = Outcome(subjects: subjects.names)
-        if let topicID {
+        if topicID != nil {
             outcome.topics = [name] + [call.broker.image.input(of: name)?.name].compactMap { $0 }
+        }
+        if let topicID, !isDryRun {
             try call.client.deleteTopic(name, id: topicID)
             // The deletion flushes the lake table, which may get its first commit only then.
             try call.awaitImage { $0.topics[topicID] == nil }
         }
-        try subjects.delete()
+        if !isDryRun { try subjects.delete() }
         for table in call.broker.image.lakeTables.all
         where table.topicID == ownerID && table.state != .dropped {
             guard withLake else {
                 outcome.warning = LakeClient.notice(ofDeleted: table.name)
                 continue
             }
-            _ = try StorageCalls.withLake(call) { try $0.ask(.drop, about: table.name) }
+            if !isDryRun {
+                _ = try StorageCalls.withLake(call) { try $0.ask(.drop, about: table.name) }
+            }
             outcome.lakeTables.append(table.name)
         }
         return outcome

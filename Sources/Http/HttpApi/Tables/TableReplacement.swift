@@ -192,9 +192,10 @@ struct TableReplacement {
 
     /// Drops the stages and returns their names; those that are to replace the topic with an `id` stay.
     @discardableResult
-    func dropStages(sparingThoseOf id: Uuid? = nil) throws -> [String] {
+    func dropStages(sparingThoseOf id: Uuid? = nil, isDryRun: Bool = false) throws -> [String] {
         try stages.filter { $0.outline.id != id }.map { stage, _ in
-            try TableDrop(of: stage.name, id: stage.id, call).run(withLake: true)
+            try TableDrop(of: stage.name, id: stage.id, call).run(
+                withLake: true, isDryRun: isDryRun)
             return stage.name
         }
     }

@@ -32,7 +32,8 @@ struct Comparison {
                 from: try client.configs(of: .allBrokers), resets: findsExtras, by: client)
         }
         if let schemas = file.schemas, !schemas.isEmpty {
-            all += try SchemaPlan(for: services.registry()).differences(of: schemas)
+            let tables: [String] = (file.topics ?? []).filter { $0.table != nil }.map(\.name)
+            all += try SchemaPlan(for: services.registry(), beside: tables).differences(of: schemas)
         }
         return all
     }

@@ -1,6 +1,7 @@
 import Commands
 import SchemaClient
 import SchemaFormats
+import Syscalls
 
 extension DeclaredSchema {
     /// The registry's default level, each subject's, and the live versions of all but the `skipped` subjects.
@@ -18,6 +19,14 @@ extension DeclaredSchema {
             versions += try registry.versions(of: subject, deleted: false).map {
                 try registry.schema(of: subject, version: $0)
             }
+        }
+        for reference in versions.flatMap(\.references)
+        where try skipped.contains(reference.subject)
+            && registry.versions(of: reference.subject, deleted: false) != [1]
+        {
+            throw Failure(
+                "a schema refers to \(reference.subject), whose versions the columns of its table do not tell",
+                advice: "Copy the schemas with `strom schema export`, and the rest with --only.")
         }
         let named: [String?: String?] = Dictionary(levels.map { ($0.subject, $0.compatibility) }) {
             $1

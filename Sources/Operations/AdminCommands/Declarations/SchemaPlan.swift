@@ -9,6 +9,8 @@ import Syscalls
 /// adds, and itself judges each version that depends on one of them.
 final class SchemaPlan {
     private let registry: RegistryClient
+    /// The subjects of the file's tables, which earlier steps may have to create.
+    private let tableSubjects: Set<String>
     /// The new levels; that of nil is the registry's default.
     private var levels: [String?: String] = [:]
     /// The new versions of each subject, by the numbers that they will get.
@@ -16,7 +18,10 @@ final class SchemaPlan {
     /// The registry's numbers for those that the file gives to the versions of each subject.
     private var numbers: [String: [Int: Int]] = [:]
 
-    init(for registry: RegistryClient) { self.registry = registry }
+    init(for registry: RegistryClient, beside tables: [String]) {
+        self.registry = registry
+        tableSubjects = Set(tables.flatMap { ["\($0)-key", "\($0)-value"] })
+    }
 
     /// The levels that differ, and then the versions that the registry lacks, in the order of the file.
     func differences(of entries: [DeclaredSchema]) throws -> [Difference] {
@@ -49,6 +54,7 @@ final class SchemaPlan {
         let dependsOnPlan: Bool =
             levels[String?.none] != nil || levels[subject] != nil
             || ([subject] + schema.references.map(\.subject)).contains { planned[$0] != nil }
+            || schema.references.contains { tableSubjects.contains($0.subject) }
         planned[subject, default: [:]][number] = schema
         let action: Step.Action = .single(.schema) { [self] onlyValidates in
             guard onlyValidates else {

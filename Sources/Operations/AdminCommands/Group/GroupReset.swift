@@ -126,7 +126,7 @@ struct GroupReset: ParsableCommand {
         let report = ResetReport(
             isExecuted: execute, isSingle: names.count == 1 && !groups.allGroups)
         var json: [JSON] = []
-        try Each.of(names) { name in
+        func prepare(_ name: String) throws -> (reset: OffsetReset, steps: [ResetStep]) {
             // The present offsets can be saved while the group works.
             let onlySaves = export && !execute
             let reset: OffsetReset
@@ -149,9 +149,21 @@ struct GroupReset: ParsableCommand {
                 try client.require(.read, onGroup: name)
                 try client.require(.read, onTopics: Set(steps.map(\.partition.topic)).sorted())
             }
-            if execute || dryRun.isOn {
-                try consent.obtain(for: [.resetOffsets(group: name, steps)], by: client, dryRun)
+            return (reset, steps)
+        }
+        // One question covers all groups, so that a refusal changes none.
+        var shown: [String: (reset: OffsetReset, steps: [ResetStep])] = [:]
+        if execute || dryRun.isOn {
+            try consent.obtain(dryRun) {
+                for name in names { shown[name] = try? prepare(name) }
+                let changes: [LossSurvey.Change] = names.compactMap { name in
+                    shown[name].map { .resetOffsets(group: name, $0.steps) }
+                }
+                return Array(try LossSurvey(by: client).losses(of: changes).joined())
             }
+        }
+        try Each.of(names) { name in
+            let (reset, steps): (OffsetReset, [ResetStep]) = try shown[name] ?? prepare(name)
             if execute { try reset.commit(steps) }
             if options.json {
                 json.append(report.json(steps, of: name))

@@ -39,14 +39,21 @@ struct LakeDrop: ParsableCommand {
         if !dryRun.isOn { try options.announceCluster() }
         let client = try LakeClient(options)
         var dropped: [JSON] = []
+        // One question covers all tables, so that a refusal drops none.
+        let reports: [TableReport] = tables.compactMap { try? client.status(of: $0) }.filter {
+            (try? $0.requireUnfilled()) != nil
+        }
+        reports.forEach(warn)
+        try consent.obtain(for: reports.map { .dropLakeTable($0) }, by: client.client, dryRun)
         try Each.of(tables) { name in
             guard let report = try client.status(of: name) else {
                 guard ifExists else { throw Failure.noTable(name) }
                 return try Output.print(options.json ? [] : ["\(name): does not exist"])
             }
             try report.requireUnfilled()
-            warn(of: report)
-            try consent.obtain(for: [.dropLakeTable(report)], by: client.client, dryRun)
+            guard reports.contains(where: { $0.name == report.name }) else {
+                throw Failure("\(name) has changed meanwhile", advice: "Run the command again.")
+            }
             // If the table is already gone, an earlier attempt has dropped it and its response was lost.
             if !dryRun.isOn { _ = try client.ask(.drop, about: name) }
             dropped.append(report.json)

@@ -190,9 +190,11 @@ struct TxnAbort: ParsableCommand {
         // While the question was open, a job may have prepared its transaction, or committed it and begun another.
         for shown in transactions {
             let present: TransactionDescription = try client.describeTransaction(shown.id)
-            guard present != shown, present.preparedTimeMs ?? shown.preparedTimeMs != nil else {
-                continue
-            }
+            let isAnother: Bool =
+                present.state == TransactionState.ongoing.name
+                && present.startTimeMs != shown.startTimeMs
+            let isPrepared: Bool = present.preparedTimeMs ?? shown.preparedTimeMs != nil
+            guard isAnother || isPrepared && present != shown else { continue }
             throw Failure(
                 "the transaction of \(shown.id) has changed meanwhile, so nothing was aborted",
                 advice: "`\(commandLine("txn describe", shown.id))` shows its state.")

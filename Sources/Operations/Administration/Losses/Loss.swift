@@ -22,6 +22,7 @@ package struct Loss {
         case truncation
         case rows
         case lakeTable
+        case lakeRows
         case erasure
         /// Versions of a subject.
         case schemas(isPermanent: Bool)
@@ -63,8 +64,8 @@ package struct Loss {
     /// False if it deletes nothing now, and nothing that the cluster depends on later.
     package var isPressing: Bool {
         switch cause {
-        // These also take schemas, snapshots or a producer's epoch, which are not counted.
-        case .table, .lakeTable, .erasure, .transaction: true
+        // These also take schemas, snapshots, rows in the lake or a producer's epoch, which their counts leave out.
+        case .table, .truncation, .lakeTable, .erasure, .transaction: true
         default: count != 0 || isSideEffect
         }
     }
@@ -108,6 +109,7 @@ package struct Loss {
         case .rows: return ("delete", "the matching rows of \(name)" + amount("row"))
         case .lakeTable:
             return ("delete", "the lake table \(name) with its snapshots and rows" + amount("row"))
+        case .lakeRows: return ("delete", "all rows of the lake table \(name)" + amount("row"))
         case .erasure:
             return (
                 "erase", "the matching rows of \(name)\(amount("row")), and its earlier snapshots"
@@ -172,7 +174,8 @@ package struct Loss {
         case .settings, .unknown, .topic, .oldestRecords, .keys, .upsertKeys, .replicas, .table,
             .truncation, .rows:
             true
-        case .uncleanElection, .lakeTable, .erasure, .schemas, .offsets, .reset, .transaction,
+        case .uncleanElection, .lakeTable, .lakeRows, .erasure, .schemas, .offsets, .reset,
+            .transaction,
             .password, .permission,
             .denial, .lastAcl, .ownAccess:
             false
@@ -186,7 +189,7 @@ package struct Loss {
         case .topic: "topic"
         case .oldestRecords, .uncleanElection: "records"
         case .keys, .upsertKeys: "keys"
-        case .table, .truncation, .rows, .lakeTable, .erasure: "rows"
+        case .table, .truncation, .rows, .lakeTable, .lakeRows, .erasure: "rows"
         case .schemas: "schemas"
         case .transaction: "transaction"
         case .replicas: "replicas"

@@ -64,6 +64,7 @@ package struct LossSurvey {
             return known
         }
         lazy var isStrom: Bool = (try? client.features().contains(where: \.isStrom)) == true
+        lazy var hidesTopics: Bool = (try? client.mayHideTopics()) != false
         var upsertTopics: Set<String>?
         func upserted() -> Set<String> {
             let known: Set<String> = upsertTopics ?? lake.upsertTopics()
@@ -108,7 +109,10 @@ package struct LossSurvey {
                 return [Loss(.lakeTable, of: table.name, count: table.rows < 0 ? nil : table.rows)]
             case (.deleteGroup(let group), _):
                 let isShare: Bool = (try? client.describeGroup(group))?.isShare == true
-                let count: Int? = try? client.committedOffsets(of: group, isShare: isShare).count
+                // A broker leaves out the offsets of the topics that it hides.
+                let count: Int? =
+                    hidesTopics
+                    ? nil : try? client.committedOffsets(of: group, isShare: isShare).count
                 return [Loss(.offsets, of: group, count: count.map(Int64.init))]
             case (.deleteOffsets(let group, let offsets), _):
                 return [Loss(.offsets, of: group, count: Int64(offsets.count))]

@@ -13,7 +13,7 @@ package struct SettingSources {
         var stored: [String: String]?
         /// The brokers of each partition.
         let replicas: [[Int32]]
-        /// The values that it has from a broker, for brokers whose own settings are hidden.
+        /// The values that it has from a broker, or would have after a reset, for brokers whose own settings are hidden.
         var inherited: [String: String] = [:]
 
         package init(stored: [String: String]?, replicas: [[Int32]]) {
@@ -41,6 +41,9 @@ package struct SettingSources {
                 stored: settings?.storedOverrides, replicas: topic.partitions.map(\.replicaNodes))
             for setting in settings ?? [] where !setting.isOfTopic && !setting.hasDefaultValue {
                 known.inherited[setting.name] = setting.value
+            }
+            for setting in settings ?? [] where setting.isOfTopic {
+                known.inherited[setting.name] = setting.overriddenDefault
             }
             topics[topic.name ?? ""] = known
         }
@@ -96,8 +99,9 @@ package struct SettingSources {
                 guard let own = topic.stored else { return RecordLoss.depends(on: key) }
                 if key == TopicSettings.changesName { return own[key] == "true" && value != "true" }
                 // Brokers do not tell the default that a setting hides, if they have it in another unit.
+                let hidesDefault: Bool = own[key] != nil && topic.inherited[key] == nil
                 return !hasDefaults && RecordLoss.depends(on: key)
-                    && (resource != .topic(name) || value == nil && own[key] != nil)
+                    && (resource != .topic(name) || value == nil && hidesDefault)
             }
             return unknown.map { Loss(.unknown(setting: $0.key), of: name, isSideEffect: true) }
         }
@@ -144,6 +148,16 @@ package struct SettingSources {
         let own: [String: String] = ImpliedValues.applied(to: stored)
         return layers.map { TopicConfiguration(overrides: own, broker: $0) }
             ?? TopicConfiguration(overrides: topic.inherited.merging(own) { $1 })
+    }
+}
+
+extension SettingReport {
+    /// The brokers' value that a topic's own one overrides; nil if they have it in another unit, or do not tell it.
+    fileprivate var overriddenDefault: String? {
+        let next: DescribeConfigsResponse.Results.Configs.Synonyms? = synonyms.first {
+            $0.source != ConfigSource.topic.rawValue && !$0.name.hasPrefix(ImpliedValues.prefix)
+        }
+        return next?.name.hasSuffix(name) == true ? next?.value : nil
     }
 }
 

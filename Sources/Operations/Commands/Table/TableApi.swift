@@ -107,6 +107,11 @@ package struct TableApi {
         (try? json("GET", path))?[member]?.integer
     }
 
+    /// Nil if the API does not tell them.
+    func rows(ofLakeTable name: String) -> Int64? {
+        count("rows", at: "/tables/\(name.percentEncoded)")
+    }
+
     private func refusal(in reply: HttpReply) -> any Error {
         guard ![414, 431].contains(reply.status) else {
             return Failure(

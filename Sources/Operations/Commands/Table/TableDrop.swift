@@ -1,9 +1,6 @@
 import Administration
 internal import ArgumentParser
-import Configuration
 internal import Encoding
-import KafkaClient
-import KafkaMessages
 import Syscalls
 
 /// `strom table drop`.
@@ -37,55 +34,44 @@ struct TableDrop: ParsableCommand {
     func run() throws {
         try options.announceCluster()
         try TableApi.with(topic, registry, options) { api in
-            guard !dryRun.isOn else { return try preview(api) }
-            try consent.obtain(dryRun) { losses(api) }
-            let query: [(String, String)] = [("lake", keepLake ? "keep" : "drop")]
-            let found: JSON? =
-                try ifExists
-                ? api.find("DELETE", api.path("/table"), query: query)
-                : api.json("DELETE", api.path("/table"), query: query)
-            guard let answer = found else { return try report("does not exist", nil) }
-            if let warning = answer["warning"]?.string { Notice.print(warning) }
+            var found: JSON?
+            try consent.obtain(dryRun) {
+                found = try drop(by: api, isDryRun: true)
+                return found.map { losses(in: $0, api) } ?? []
+            }
+            try dryRun.perform { found = try drop(by: api, isDryRun: false) }
+            guard let answer = found else {
+                return try options.json
+                    ? Output.print(.object([("topic", .null)]))
+                    : Output.print(["\(topic): does not exist"])
+            }
+            if let warning = answer["warning"]?.string, !dryRun.isOn { Notice.print(warning) }
             guard !options.json else { return try Output.print(answer) }
             let hadLake: Bool = answer["lakeTables"]?.items?.isEmpty == false
-            try Output.print(["\(topic): dropped\(hadLake ? ", with its lake table" : "")"])
+            try Output.print([
+                "\(topic): \(dryRun.words("dropped"))\(hadLake ? ", with its lake table" : "")"
+            ])
         }
     }
 
-    private func losses(_ api: TableApi) -> [Loss] {
-        let table: Loss = Loss(.table, of: topic, count: api.count("records", at: api.path()))
-        guard !keepLake else { return [table] }
-        let lakes: [JSON] = ((try? api.json("GET", "/tables"))?.items ?? []).filter {
-            $0["topic"]?.string == topic && $0["state"]?.string != "dropped"
-        }
-        return [table]
-            + lakes.compactMap { $0["table"]?.string }.map {
-                Loss(
-                    .lakeTable, of: $0, count: api.count("rows", at: "/tables/\($0.percentEncoded)")
-                )
-            }
+    /// Returns what goes; nil if there is no such table, and that is allowed.
+    private func drop(by api: TableApi, isDryRun: Bool) throws -> JSON? {
+        let query: [(String, String)] =
+            [("lake", keepLake ? "keep" : "drop")] + (isDryRun ? [("dryRun", "true")] : [])
+        return try ifExists
+            ? api.find("DELETE", api.path("/table"), query: query)
+            : api.json("DELETE", api.path("/table"), query: query)
     }
 
-    private func preview(_ api: TableApi) throws {
-        guard try (ifExists ? api.find("GET", api.path()) : api.json("GET", api.path())) != nil
-        else {
-            return try report("does not exist", nil)
+    private func losses(in answer: JSON, _ api: TableApi) -> [Loss] {
+        func names(_ member: String) -> [String] {
+            answer[member]?.items?.compactMap(\.string) ?? []
         }
-        let flag: String = TopicSettings.protectionName
-        guard
-            (try? options.client().configs(of: .topic(topic), keys: [flag]))?.first?.value != "true"
-        else {
-            throw Failure("topic \(topic) has \(flag)=true")
+        let topics: [Loss] = names("topics").map {
+            Loss(.table, of: $0, count: api.count("records", at: api.of($0).path()))
         }
-        try consent.obtain(dryRun) { losses(api) }
-        try report(
-            dryRun.words("dropped") + ", with its schemas\(keepLake ? "" : " and any lake table")",
-            topic)
-    }
-
-    private func report(_ outcome: String, _ dropped: String?) throws {
-        try options.json
-            ? Output.print(.object([("topic", JSON(dropped))]))
-            : Output.print(["\(topic): \(outcome)"])
+        let subjects: [Loss] = names("subjects").map { Loss(.schemas(isPermanent: false), of: $0) }
+        return (topics.isEmpty ? subjects : topics)
+            + names("lakeTables").map { Loss(.lakeTable, of: $0, count: api.rows(ofLakeTable: $0)) }
     }
 }

@@ -267,13 +267,16 @@ struct TableLoad: ParsableCommand {
     }
 
     private func definition(of load: FileLoad, replaces: Bool) -> [(String, JSON)] {
+        let settings: [(String, JSON)] = config.map { pair in
+            (pair.key, .string(pair.numberOfUnits.map { "\($0)" } ?? pair.value))
+        }
         let members: [(String, JSON?)] = [
             ("columns", .array(load.columns.map(\.declaration))),
             ("key", .array(load.key.map(JSON.string))),
             ("format", format.map { .string($0.rawValue) }),
             ("adopt", replaces ? nil : .bool(true)),
             ("partitions", partitions.map { JSON($0) }),
-            ("configs", config.isEmpty ? nil : .object(config.map { ($0.key, .string($0.value)) })),
+            ("configs", settings.isEmpty ? nil : .object(settings)),
         ]
         return members.compactMap { name, value in value.map { (name, $0) } }
     }

@@ -27,15 +27,29 @@ struct TableTruncate: ParsableCommand {
     func run() throws {
         if !dryRun.isOn { try options.announceCluster() }
         try TableApi.with(topic, registry, options) { api in
+            var answer: JSON = .null
             try consent.obtain(dryRun) {
-                [Loss(.truncation, of: topic, count: api.count("records", at: api.path()))]
+                answer = try truncate(by: api, isDryRun: true)
+                return losses(api)
             }
-            let answer: JSON = try api.json(
-                "POST", api.path("/truncate"), body: .object([("dryRun", .bool(dryRun.isOn))]))
+            try dryRun.perform { answer = try truncate(by: api, isDryRun: false) }
             if let warning = answer["warning"]?.string { Notice.print("warning: \(warning)") }
             try options.json
                 ? Output.print(.object([("topic", .string(topic))]))
                 : Output.print(["\(topic): \(dryRun.isOn ? "would be truncated" : "truncated")"])
         }
+    }
+
+    private func truncate(by api: TableApi, isDryRun: Bool) throws -> JSON {
+        try api.json("POST", api.path("/truncate"), body: .object([("dryRun", .bool(isDryRun))]))
+    }
+
+    /// A lake table can have rows that the topic no longer has.
+    private func losses(_ api: TableApi) -> [Loss] {
+        let lakes: [String] = ((try? api.json("GET", "/tables"))?.items ?? []).filter {
+            $0["topic"]?.string == topic && $0["state"]?.string != "dropped"
+        }.compactMap { $0["table"]?.string }
+        return [Loss(.truncation, of: topic, count: api.count("records", at: api.path()))]
+            + lakes.map { Loss(.lakeRows, of: $0, count: api.rows(ofLakeTable: $0)) }
     }
 }
