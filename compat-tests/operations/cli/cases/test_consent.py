@@ -144,6 +144,43 @@ def test_a_terminal_is_asked_before_rows_or_schemas_go(tmp_path):
         assert answering("no", broker, "schema", "delete", "counts", "--if-exists").returncode == 0
 
 
+def test_rows_that_only_the_lake_has_are_named():
+    with served() as api:
+        broker = api.broker
+        strom(broker, "table", "load", "sales", "-", "--config=strom.lake=iceberg", "--config=retention.bytes=1GiB", text="n\n1\n2\n")
+        strom(broker, "lake", "flush", "sales")
+        strom(broker, "topic", "delete-records", "sales", "--before", "end")
+        assert "all rows of the lake table sales (up to 2 rows)" in answering("no", broker, "table", "truncate", "sales").stderr
+        strom(broker, "topic", "delete", "sales")
+        asks(broker, "table drop sales --if-exists", "the lake table sales with its snapshots and rows (up to 2 rows)")
+        assert answering("no", broker, "table", "drop", "sales", "--if-exists").returncode == 0
+
+
+def test_one_question_covers_all_groups(broker):
+    fill(broker, "orders", [0, 0])
+    for group in "a", "b":
+        strom(broker, "group", "reset", group, "--create", "--topic", "orders", "--to-earliest", "--execute")
+    done = answering("yes\nno", broker, "group", "reset", "a", "b", "--topic", "orders", "--to-latest", "--execute")
+    assert done.returncode == 0 and done.stderr.count("type yes") == 1 and done.stderr.count("skips 2 records") == 2, done
+
+
+def test_a_user_with_rights_on_a_prefix_gets_true_answers(broker_with):
+    broker = broker_with([*rights.PROTECTED, "log.retention.hours=1"])
+    for line in "--topic shop. --pattern prefixed", "--group shop":
+        rights.admin(broker, "acl", "add", "--allow", "mover", "--operation", "all", *line.split())
+
+    def run(line):
+        return rights.run(broker, *line.split(), user="mover", text="")
+
+    assert "would delete nothing" in run("topic create shop.rates -c cleanup.policy=compact -c retention.ms=1d").stderr
+    assert run("topic create shop.orders -c retention.bytes=1GiB -c retention.ms=30d").returncode == 0
+    assert run("config delete --topic shop.orders retention.bytes").returncode == 0
+    assert "--yes" in run("config delete --topic shop.orders retention.ms").stderr
+    rights.admin(broker, "topic", "create", "hidden")
+    rights.admin(broker, *"group reset shop --create --topic hidden --topic shop.orders --to-earliest --execute".split())
+    assert "the offsets of group shop\n" in run("group delete shop --dry-run").stderr
+
+
 def test_the_api_names_the_losses_of_a_topic_a_group_and_an_upsert_table():
     with served() as api:
         strom(api.broker, "topic", "create", "prices", "-c", "strom.lake=iceberg", "-c", "strom.lake.mode=upsert")

@@ -6,6 +6,7 @@ from lib.api import SERVED
 from lib.cluster import until
 from lib.commands import run, said, strom
 from lib.mirror import rights
+from lib.records import served
 
 ORDER = {"type": "record", "name": "Order", "fields": [{"name": "id", "type": "long"}]}
 FILE = """\
@@ -182,3 +183,14 @@ def test_a_file_changes_the_number_of_replicas(cluster_of):
     assert strom(cluster, "consume", "a") == "tea\n"
     strom(cluster, "apply", "-", text="brokers: {strom.topic.max.replicas: 1}")
     assert "at most 1" in strom(cluster, "topic", "create", "c", "--replicas", "2", code=1)
+
+
+def test_an_exported_schema_can_refer_to_that_of_a_table():
+    with served() as first, served() as second:
+        strom(first.broker, "table", "load", "sales", "-", text="n\n1\n")
+        strom(first.broker, "schema", "add", "report", "-", "--type", "avro", "--reference", "Sale=sales-value:1", text='"string"')
+        file = strom(first.broker, "export", "--with-schemas")
+        strom(second.broker, "apply", "-", text=file)
+        assert strom(second.broker, "export", "--with-schemas") == file
+        strom(first.broker, "table", "load", "sales", "-", "--widen", text="n,unit\n2,kg\n")
+        assert "strom schema export" in strom(first.broker, "export", "--with-schemas", code=1)
