@@ -1,6 +1,5 @@
 import Testing
 
-@testable import AdminCommands
 @testable import Commands
 
 struct KeyValueUnderstoodTests {
