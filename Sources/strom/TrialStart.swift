@@ -1,3 +1,4 @@
+import Administration
 import ClusterBroker
 import ClusterMetadata
 import ClusterReplication

@@ -40,7 +40,7 @@ TOUR = [
     ("settings", "topics/orders/settings", "4 weeks"),
     ("groups", "groups", "fraud-detection"),
     ("group", "groups/billing", "Unread records"),
-    ("reset", "groups/warehouse-export", "records again", "Reset offsets", "Preview"),
+    ("reset", "groups/warehouse-export", "so that it skips", "Reset offsets", "Preview"),
     ("queue", "groups/label-printers", "are delivered again", "Reset offsets"),
     ("clients", "clients", "Requests/s"),
     ("schemas", "schemas", "Protobuf"),

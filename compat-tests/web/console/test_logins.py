@@ -53,10 +53,10 @@ def test_a_group_is_reset_to_a_time_after_a_preview(site, tab):
     site.commit("replay", "timed", [9])
     tab.open("groups/replay", "admin")
     tab.click("Reset offsets", "Preview")
-    tab.sees("read 9 records again")
+    tab.sees("skips 0 records and reads 9 again")
     tab.fill({"Move to": "time", "Time": "2023-11-14T23:17"})
     tab.click("Preview")
-    tab.sees("read 5 records again")
+    tab.sees("reads 5 again")
     assert site.committed("replay", "timed") == 9
     tab.finish("Reset")
     assert site.committed("replay", "timed") == 4

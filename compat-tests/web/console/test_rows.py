@@ -173,7 +173,7 @@ def test_a_table_is_widened_for_a_file_and_dropped_from_the_list(site, tab):
     assert stored(site, "narrow") == [(1, None), (2, "a")]
     tab.open("tables?sql.q=narrow")
     assert not tab.violations()
-    tab.submit("Drop", {"Type narrow to confirm": "narrow"}, "Drop")
+    tab.submit("Drop", {"Type narrow to confirm": "narrow"}, "Drop", "Drop")
     tab.sees("Nothing matches")
     strom.write(site.url, "narrow", [{"id": "anew"}])
 

@@ -17,7 +17,7 @@ extension Endpoint {
             QuotaCalls.endpoints,
             MoveCalls.endpoints(watch: watch), StorageCalls.endpoints,
             HistoryCalls.endpoints(lags: lags),
-            ClientCalls.endpoints,
+            ClientCalls.endpoints, SubjectCalls.endpoints,
         ].flatMap { $0 }
     }
 }

@@ -9,7 +9,7 @@ import Security
 extension ApiCall {
     /// The answer of a preview: what these changes would destroy or open now.
     func preview(_ changes: [LossSurvey.Change]) throws -> JSON {
-        .array(try losses(of: changes).filter(\.isPressing).map(\.json))
+        try losses(of: changes).preview
     }
 
     /// The losses of these changes, also those that delete nothing now.

@@ -42,6 +42,9 @@ struct BodyValue {
         invalid(json == nil ? "is missing; it must be \(kind)" : "must be \(kind)")
     }
 
+    /// The value of a setting, in which a unit is converted.
+    func value(ofSetting key: String) throws -> String { SettingUnits.plain(try text(), of: key) }
+
     /// The members of an object with any names, each once.
     func entries() throws -> [(key: String, value: BodyValue)] {
         guard let members = json?.members else { throw mustBe("an object") }

@@ -72,11 +72,11 @@ enum GroupCalls {
                 advice: "Name the topics, and reset them to earliest or latest.")
         }
         if executes { try ApiError.failing(with: 409) { try reset.commit(steps) } }
-        return .object([
+        return JSON.object([
             ("group", .string(name)), ("executed", .bool(executes)),
             ("hasMembers", .bool(reset.hasMembers)),
             ("partitions", .array(steps.map { $0.json.with([("end", JSON($0.end))]) })),
-        ])
+        ]).with(executes ? [] : [("losses", try call.preview([.resetOffsets(group: name, steps)]))])
     }
 
     private static func target(of body: BodyValue) throws -> ResetTarget {

@@ -54,7 +54,7 @@ enum SettingCalls {
         throws -> [(key: String, value: String?)]
     {
         let changes = try call.object("configs")["configs"].entries().map {
-            (key: $0, value: try $1.unlessNull?.text())
+            (key: $0, value: try $1.unlessNull?.value(ofSetting: $0))
         }
         if case .group = resource, !call.settings.masks.isEmpty,
             changes.contains(where: {

@@ -12,6 +12,9 @@ enum StorageCalls {
             Endpoint("GET", "/tables") { .json(try tables($0)) },
             Endpoint("GET", "/tables/{table}") { .json(try table($0).json) },
             Endpoint("DELETE", "/tables/{table}") { .json(try drop($0)) },
+            Endpoint("POST", "/tables/{table}/delete/preview", changes: false) {
+                .json(try $0.preview([.dropLakeTable(unfilledTable($0))]))
+            },
             Endpoint("POST", "/tables/{table}/flush", pool: .scans) { .json(try flush($0)) },
         ]
     }
@@ -35,9 +38,14 @@ enum StorageCalls {
         return report
     }
 
-    private static func drop(_ call: ApiCall) throws -> JSON {
-        let report = try table(call)
+    private static func unfilledTable(_ call: ApiCall) throws -> TableReport {
+        let report: TableReport = try table(call)
         try ApiError.failing(with: 409) { try report.requireUnfilled() }
+        return report
+    }
+
+    private static func drop(_ call: ApiCall) throws -> JSON {
+        let report: TableReport = try unfilledTable(call)
         _ = try withLake(call) { try $0.ask(.drop, about: call.subject()) }
         return report.json
     }

@@ -46,10 +46,12 @@ enum TopicCalls {
         let body = try call.object("topic", "partitions", "replicas", "configs", "dryRun")
         let name = try body["topic"].name()
         let (partitions, replicas) = try size(in: body)
-        let configs = try body["configs"].given?.entries().map { (key: $0, value: try $1.text()) }
+        let configs = try body["configs"].given?.entries().map {
+            (key: $0, value: try $1.value(ofSetting: $0))
+        }
         let pairs: [(String, String)] = (configs ?? []).map { ($0.key, $0.value) }
         if call.broker.image.topics[name] == nil,
-            let objection = call.client.idleRetention(ofNew: Dictionary(pairs) { $1 })
+            let objection = NewTopics(call.client).idleRetention(of: name, Dictionary(pairs) { $1 })
         {
             throw ApiError(400, "topic \(name): \(objection)")
         }

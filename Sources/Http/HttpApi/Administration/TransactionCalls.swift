@@ -14,6 +14,9 @@ enum TransactionCalls {
             Endpoint("GET", "/transactions", query: ["state"]) { .json(try list($0)) },
             Endpoint("GET", "/transactions/{id}", query: ["name"]) { .json(try describe($0)) },
             Endpoint("POST", "/transactions/{id}/abort", query: ["name"]) { .json(try abort($0)) },
+            Endpoint("POST", "/transactions/{id}/abort/preview", query: ["name"], changes: false) {
+                .json(try previewAbort($0))
+            },
             Endpoint("POST", "/transactions/{id}/prepare", query: ["name"], pool: .writes) {
                 .json(try prepare($0))
             },
@@ -24,6 +27,9 @@ enum TransactionCalls {
                 .json(try hanging($0))
             },
             Endpoint("POST", "/hanging-transactions/abort") { .json(try abortInPartition($0)) },
+            Endpoint("POST", "/hanging-transactions/abort/preview", changes: false) {
+                .json(try previewAbortInPartition($0))
+            },
         ]
     }
 
@@ -47,6 +53,13 @@ enum TransactionCalls {
         let id = try call.subject()
         let state = try ApiError.failing(with: 409) { try call.client.abortTransaction(of: id) }
         return .object([("aborted", state == nil ? .null : .string(id))])
+    }
+
+    private static func previewAbort(_ call: ApiCall) throws -> JSON {
+        let transaction: TransactionDescription = try call.client.describeTransaction(
+            call.subject())
+        return try call.preview(
+            transaction.state == TransactionState.ongoing.name ? [.abort(transaction)] : [])
     }
 
     private static func prepare(_ call: ApiCall) throws -> JSON {
@@ -124,10 +137,25 @@ enum TransactionCalls {
             hanging.sorted { ($0.topic, $0.partition) < ($1.topic, $1.partition) }.map(\.json))
     }
 
+    /// Reads where a transaction begins.
+    private static func place(in call: ApiCall) throws -> (partition: PartitionName, start: Int64) {
+        let body: BodyValue = try call.object("topic", "partition", "openSince")
+        return try (
+            PartitionName(body["topic"].name(), body["partition"].id()),
+            body["openSince"].integer(from: 0)
+        )
+    }
+
+    private static func previewAbortInPartition(_ call: ApiCall) throws -> JSON {
+        let (partition, start): (PartitionName, Int64) = try place(in: call)
+        let producer: ActiveProducer = try ApiError.failing(with: 404) {
+            try call.client.producer(withTransactionAt: start, of: partition)
+        }
+        return try call.preview([.abortInPartition(producer)])
+    }
+
     private static func abortInPartition(_ call: ApiCall) throws -> JSON {
-        let body = try call.object("topic", "partition", "openSince")
-        let partition = try PartitionName(body["topic"].name(), body["partition"].id())
-        let start = try body["openSince"].integer(from: 0)
+        let (partition, start): (PartitionName, Int64) = try place(in: call)
         _ = try ApiError.failing(with: 404) {
             try call.client.abortTransaction(at: start, of: partition) { producer in
                 guard let prepared = try preparedTransaction(of: producer, call) else { return }

@@ -14,6 +14,9 @@ enum UserCalls {
                 .json(try changePassword($0))
             },
             Endpoint("DELETE", "/users/{user}", query: ["name"]) { .json(try delete($0)) },
+            Endpoint("POST", "/users/{user}/delete/preview", query: ["name"], changes: false) {
+                .json(try $0.preview([.deleteUser(user($0).name)]))
+            },
         ]
     }
 

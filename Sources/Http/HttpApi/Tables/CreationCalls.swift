@@ -101,10 +101,13 @@ enum CreationCalls {
             throw ApiError(
                 404, "there is no table \(topic)", advice: "`strom table list` shows all tables.")
         }
-        return .object([
+        let change: LossSurvey.Change = .dropTable(
+            topics: outcome.topics + stages, subjects: outcome.subjects,
+            lakeTables: outcome.lakeTables)
+        return JSON.object([
             ("topic", .string(topic)), ("topics", JSON(names: outcome.topics + stages)),
             ("subjects", JSON(names: outcome.subjects)),
             ("lakeTables", JSON(names: outcome.lakeTables)), ("warning", JSON(outcome.warning)),
-        ])
+        ]).with(isDryRun ? [("losses", try call.preview([change]))] : [])
     }
 }

@@ -122,7 +122,16 @@ struct RowDeletion {
         }
         let new: DeletedRows = replacement.map(kept.preparing) ?? kept.adding(found.runs)
         guard new.fits else { throw scattered }
-        guard !isDryRun, replacement != nil || !found.runs.isEmpty else {
+        if isDryRun {
+            let losses: [Loss] =
+                try truncates
+                ? call.losses(of: [.truncate(topic.name)])
+                : [Loss(.rows, of: topic.name, count: found.count)]
+            return answer(deleted: found.count, written: written, warning: nil).with([
+                ("losses", losses.preview)
+            ])
+        }
+        guard replacement != nil || !found.runs.isEmpty else {
             return answer(deleted: found.count, written: written, warning: nil)
         }
         try store(new)

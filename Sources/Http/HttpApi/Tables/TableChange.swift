@@ -106,7 +106,7 @@ struct TableChange {
         key: String, value: String?
     )] {
         var changes: [(key: String, value: String?)] = try (body["configs"].given?.entries() ?? [])
-            .map { (key: $0, value: try $1.unlessNull?.text()) }
+            .map { (key: $0, value: try $1.unlessNull?.value(ofSetting: $0)) }
         if let index = try DefinitionCalls.names("index", in: json),
             !changes.contains(where: { $0.key == "strom.index" })
         {

@@ -249,7 +249,7 @@ extension TableCreation {
         settings.merge(old?.settings(forKey: key, withIndex: index == nil) ?? [:]) { $1 }
         var given: [String: String] = [:]
         for (name, value) in try body["configs"].given?.entries() ?? [] {
-            given[name] = try value.text()
+            given[name] = try value.value(ofSetting: name)
         }
         try Self.requireEffect(of: given, beside: settings, isReplacement: old != nil, call)
         settings.merge(given) { $1 }
@@ -277,7 +277,7 @@ extension TableCreation {
         let all: [String: String] = kept.merging(given) { $1 }.filter {
             !$0.key.contains("retention.") || given[$0.key] != nil && present[$0.key] != $0.value
         }
-        guard let objection = call.client.idleRetention(ofNew: all) else { return }
+        guard let objection = NewTopics(call.client).idleRetention(of: topic, all) else { return }
         try call.require(.write, onTopic: topic)
         throw ApiError(400, "table \(topic): \(objection)")
     }

@@ -81,8 +81,11 @@ struct Comparison {
             : PresentTopic.all(
                 all.filter { changing.contains($0.name ?? "") }, keys: nil, by: client)
         let known: [String: PresentTopic] = present.merging(whole.map { ($0.name, $0) }) { $1 }
+        let judge: NewTopics = NewTopics(client)
         return try topics.flatMap { topic in
-            try known[topic.name].map { try compare(topic, with: $0) } ?? [creation(of: topic)]
+            try known[topic.name].map { try compare(topic, with: $0) } ?? [
+                creation(of: topic, judge)
+            ]
         }
             + extras(among: deletes ? all.filter { !names.contains($0.name ?? "") } : []).map {
                 Difference(action: .remove, type: "topic", name: $0, steps: [Step(.delete($0))])
@@ -107,7 +110,7 @@ struct Comparison {
             .sorted()
     }
 
-    private func creation(of topic: DeclaredTopic) -> Difference {
+    private func creation(of topic: DeclaredTopic, _ judge: NewTopics) -> Difference {
         switch topic.kind {
         case .table? where topic.table == nil:
             return manual(
@@ -131,7 +134,7 @@ struct Comparison {
                     ?? [Step(.create(topic), for: topic.source)],
                 // The HTTP API checks the settings of a table.
                 objection: topic.table == nil
-                    ? client.idleRetention(ofNew: topic.activeConfigs) : nil)
+                    ? judge.idleRetention(of: topic.name, topic.activeConfigs) : nil)
         }
     }
 

@@ -1,3 +1,4 @@
+import Administration
 import Commands
 import Configuration
 import Syscalls
@@ -83,7 +84,7 @@ extension DocumentValue {
             return words[text.lowercased()] ?? text.lowercased()
         case .int?, .short?, .long?:
             if let number = try number(text) { return number }
-            return KeyValue(key: key, value: text).numberOfUnits.map { "\($0)" } ?? text
+            return SettingUnits.plain(text, of: key)
         default: return text
         }
     }

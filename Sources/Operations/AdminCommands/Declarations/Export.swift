@@ -5,6 +5,7 @@ import Commands
 import KafkaClient
 import KafkaMessages
 import KafkaProtocol
+import SchemaFormats
 import Security
 import Syscalls
 
@@ -116,7 +117,7 @@ struct Export: ParsableCommand {
             try services.tables(topic.name) {
                 table.table = DeclaredTable(described: try $0.describe())
             }
-            generated.formUnion(["\(topic.name)-key", "\(topic.name)-value"])
+            generated.formUnion(RecordPart.allCases.map { $0.subject(of: topic.name) })
             return table
         }
         guard only.isEmpty || only.contains(.schemas) else { return }

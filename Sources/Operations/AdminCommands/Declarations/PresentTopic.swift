@@ -94,6 +94,12 @@ struct PresentTopic {
         {
             configs[setting.name] = setting.value
         }
+        // A new table would keep its rows for ever, also where this one inherits the brokers' retention.
+        if definition.isCreatedTable, TopicConfiguration(overrides: values).keepsRowsOnlyInLog {
+            for key in ImpliedValues.retention where values[key] != "-1" {
+                configs[key] = values[key]
+            }
+        }
         return DeclaredTopic(
             name: name, partitions: partitions, replicas: definition.isDiskless ? nil : replicas,
             configs: configs, idle: Set(configs.keys.filter { isIdle($0) }),
@@ -119,11 +125,13 @@ struct PresentTopic {
     /// The declared settings that it does not have, by name.
     ///
     /// A value that it only inherits does not count, since a change of the brokers' default would take it away.
+    /// The retention of a table does, because an export must name it.
     func lacking(_ wanted: DeclaredTopic) -> [(key: String, value: String)] {
         wanted.configs.filter { key, value in
             guard let setting = settings.first(where: { $0.name == key }),
                 setting.configSource == ConfigSource.topic.rawValue
                     || ImpliedValues.lasting.contains(key)
+                    || ImpliedValues.retention.contains(key) && definition.isCreatedTable
             else { return true }
             return !setting.means(value)
         }.sorted { $0.key < $1.key }

@@ -20,7 +20,8 @@ final class SchemaPlan {
 
     init(for registry: RegistryClient, beside tables: [String]) {
         self.registry = registry
-        tableSubjects = Set(tables.flatMap { ["\($0)-key", "\($0)-value"] })
+        tableSubjects = Set(
+            tables.flatMap { table in RecordPart.allCases.map { $0.subject(of: table) } })
     }
 
     /// The levels that differ, and then the versions that the registry lacks, in the order of the file.

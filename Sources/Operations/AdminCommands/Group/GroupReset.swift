@@ -151,19 +151,19 @@ struct GroupReset: ParsableCommand {
             }
             return (reset, steps)
         }
-        // One question covers all groups, so that a refusal changes none.
-        var shown: [String: (reset: OffsetReset, steps: [ResetStep])] = [:]
+        // One question covers all groups, so that a refusal changes none. A group that it leaves out keeps its failure.
+        var shown: [String: Result<(reset: OffsetReset, steps: [ResetStep]), any Error>] = [:]
         if execute || dryRun.isOn {
             try consent.obtain(dryRun) {
-                for name in names { shown[name] = try? prepare(name) }
+                for name in names { shown[name] = Result { try prepare(name) } }
                 let changes: [LossSurvey.Change] = names.compactMap { name in
-                    shown[name].map { .resetOffsets(group: name, $0.steps) }
+                    (try? shown[name]?.get()).map { .resetOffsets(group: name, $0.steps) }
                 }
                 return Array(try LossSurvey(by: client).losses(of: changes).joined())
             }
         }
         try Each.of(names) { name in
-            let (reset, steps): (OffsetReset, [ResetStep]) = try shown[name] ?? prepare(name)
+            let (reset, steps): (OffsetReset, [ResetStep]) = try shown[name]?.get() ?? prepare(name)
             if execute { try reset.commit(steps) }
             if options.json {
                 json.append(report.json(steps, of: name))

@@ -40,19 +40,16 @@ struct LakeDrop: ParsableCommand {
         let client = try LakeClient(options)
         var dropped: [JSON] = []
         // One question covers all tables, so that a refusal drops none.
-        let reports: [TableReport] = tables.compactMap { try? client.status(of: $0) }.filter {
-            (try? $0.requireUnfilled()) != nil
+        let found: [(name: String, report: Result<TableReport?, any Error>)] = tables.map { name in
+            (name, Result { try unfilled(name, client) })
         }
+        let reports: [TableReport] = found.compactMap { try? $0.report.get() }
         reports.forEach(warn)
         try consent.obtain(for: reports.map { .dropLakeTable($0) }, by: client.client, dryRun)
-        try Each.of(tables) { name in
-            guard let report = try client.status(of: name) else {
+        try Each.of(found) { name, outcome in
+            guard let report = try outcome.get() else {
                 guard ifExists else { throw Failure.noTable(name) }
                 return try Output.print(options.json ? [] : ["\(name): does not exist"])
-            }
-            try report.requireUnfilled()
-            guard reports.contains(where: { $0.name == report.name }) else {
-                throw Failure("\(name) has changed meanwhile", advice: "Run the command again.")
             }
             // If the table is already gone, an earlier attempt has dropped it and its response was lost.
             if !dryRun.isOn { _ = try client.ask(.drop, about: name) }
@@ -61,6 +58,12 @@ struct LakeDrop: ParsableCommand {
         } end: {
             if options.json { try Output.print(.array(dropped)) }
         }
+    }
+
+    private func unfilled(_ name: String, _ client: LakeClient) throws -> TableReport? {
+        let report: TableReport? = try client.status(of: name)
+        try report?.requireUnfilled()
+        return report
     }
 
     /// Warns of what the user may not expect.

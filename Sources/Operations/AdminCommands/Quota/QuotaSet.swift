@@ -1,3 +1,4 @@
+import Administration
 internal import ArgumentParser
 import ClusterMetadata
 import Commands

@@ -1,3 +1,4 @@
+import Administration
 import Commands
 import Configuration
 import Encoding

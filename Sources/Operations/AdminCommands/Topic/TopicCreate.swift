@@ -62,12 +62,13 @@ struct TopicCreate: ParsableCommand {
     func run() throws {
         let client = try options.client()
         let configs = config.map(\.withoutUnit).map { ($0.key, $0.value) }
-        let objection: String? =
-            KafkaTool.isCalled ? nil : client.idleRetention(ofNew: Dictionary(configs) { $1 })
+        let judge: NewTopics? = KafkaTool.isCalled ? nil : NewTopics(client)
         var results: [JSON] = []
         try Each.of(names) { name in
             do {
-                if let objection, try !client.hasTopic(name) {
+                if let objection = judge?.idleRetention(of: name, Dictionary(configs) { $1 }),
+                    try !client.hasTopic(name)
+                {
                     throw Failure("topic \(name): \(objection)")
                 }
                 let id = try client.createTopic(

@@ -141,13 +141,14 @@ struct TopicReassign: ParsableCommand {
         let adding: [PartitionName: Int] = Dictionary(
             try client.moves().map { ($0.name, $0.adding.count) }
         ) { $1 }
-        return try client.metadata(of: nil).topics.filter { topic in
+        let changes: [LossSurvey.Change] = try client.metadata(of: nil).topics.filter { topic in
             topic.partitions.contains { partition in
                 let name: PartitionName = .init(topic.name ?? "", partition.partitionIndex)
                 let count: Int = partition.replicaNodes.count - adding[name, default: 0]
                 return (targets[name] ?? nil)?.count ?? count < count
             }
-        }.map { Loss(.replicas, of: $0.name) }
+        }.map { .removeReplicas(topic: $0.name ?? "") }
+        return Array(try LossSurvey(by: client).losses(of: changes).joined())
     }
 
     private func start(

@@ -21,7 +21,8 @@ package struct Loss {
         case table
         case truncation
         case rows
-        case lakeTable
+        /// `hasHistory` if a changelog or a binlog may go with it.
+        case lakeTable(hasHistory: Bool)
         case lakeRows
         case erasure
         /// Versions of a subject.
@@ -37,6 +38,8 @@ package struct Loss {
         /// A resource loses its last ACL, and brokers are known to open such a resource or may do so.
         case lastAcl(isKnown: Bool)
         case ownAccess
+        /// The HTTP API has found it, and this is its ``text``.
+        case reported(String)
     }
 
     package let cause: Cause
@@ -65,7 +68,7 @@ package struct Loss {
     package var isPressing: Bool {
         switch cause {
         // These also take schemas, snapshots, rows in the lake or a producer's epoch, which their counts leave out.
-        case .table, .truncation, .lakeTable, .erasure, .transaction: true
+        case .table, .truncation, .lakeTable, .erasure, .transaction, .reported: true
         default: count != 0 || isSideEffect
         }
     }
@@ -107,8 +110,12 @@ package struct Loss {
             return ("delete", "the table \(name) with its schemas and records" + amount("record"))
         case .truncation: return ("delete", "all rows and records of \(name)" + amount("record"))
         case .rows: return ("delete", "the matching rows of \(name)" + amount("row"))
-        case .lakeTable:
-            return ("delete", "the lake table \(name) with its snapshots and rows" + amount("row"))
+        case .lakeTable(let hasHistory):
+            return (
+                "delete",
+                "the lake table \(name) with its snapshots and rows" + amount("row")
+                    + (hasHistory ? ", and its changelog and binlog, if it has them" : "")
+            )
         case .lakeRows: return ("delete", "all rows of the lake table \(name)" + amount("row"))
         case .erasure:
             return (
@@ -151,6 +158,12 @@ package struct Loss {
                     + (isKnown ? "" : " if the brokers have allow.everyone.if.no.acl.found=true")
             )
         case .ownAccess: return ("can", "lock you out, by \(name)")
+        case .reported(let text):
+            let verb: Substring = text.prefix { $0 != " " }
+            return (
+                String(verb.last == "s" ? verb.dropLast() : verb),
+                String(text.dropFirst(verb.count + 1))
+            )
         }
     }
 
@@ -177,7 +190,7 @@ package struct Loss {
         case .uncleanElection, .lakeTable, .lakeRows, .erasure, .schemas, .offsets, .reset,
             .transaction,
             .password, .permission,
-            .denial, .lastAcl, .ownAccess:
+            .denial, .lastAcl, .ownAccess, .reported:
             false
         }
     }
@@ -185,7 +198,7 @@ package struct Loss {
     private var causeName: String {
         switch cause {
         case .settings(let loss): loss.names.cause
-        case .unknown: "unknown"
+        case .unknown, .reported: "unknown"
         case .topic: "topic"
         case .oldestRecords, .uncleanElection: "records"
         case .keys, .upsertKeys: "keys"
@@ -201,4 +214,15 @@ package struct Loss {
         case .ownAccess: "ownAccess"
         }
     }
+}
+
+extension [Loss] {
+    /// Reads the member `losses` in the answer to a dry run of the HTTP API.
+    package init(reportedIn answer: JSON) {
+        let texts: [String] = answer["losses"]?.items?.compactMap { $0["text"]?.string } ?? []
+        self = texts.map { Loss(.reported($0), of: nil) }
+    }
+
+    /// The answer of a preview, which leaves out what deletes nothing now.
+    package var preview: JSON { .array(filter(\.isPressing).map(\.json)) }
 }

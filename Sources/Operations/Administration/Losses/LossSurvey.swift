@@ -7,8 +7,7 @@ package import Security
 /// Says what changes would destroy or open; commands, `strom apply` and the previews of the HTTP API all ask here.
 ///
 /// It changes nothing, and needs few requests for many changes. What the caller may not see is a loss of unknown size.
-/// The rows of a table and the versions of a subject are counted by the service that deletes them, so those commands
-/// make their ``Loss`` from its answer.
+/// Only the service that deletes them can count the rows that meet a filter, so their ``Loss`` is made from its answer.
 package struct LossSurvey {
     /// A change that can cause a loss.
     package enum Change {
@@ -18,6 +17,9 @@ package struct LossSurvey {
         case deleteTopic(String)
         /// Deletes the records before these offsets of one topic; a negative one stands for the end.
         case deleteRecords(topic: String, before: [Int32: Offset])
+        /// Deletes all that belongs to a table, or what is left of it.
+        case dropTable(topics: [String], subjects: [String], lakeTables: [String])
+        case truncate(String)
         case dropLakeTable(TableReport)
         case deleteGroup(String)
         case deleteOffsets(group: String, [CommittedOffset])
@@ -75,6 +77,9 @@ package struct LossSurvey {
             removing: changes.compactMap(\.acl), in: self)
         let ranges: [PartitionName: Range<Int64>] =
             try poll.map { try $0.ranges(of: names.flatMap($0.partitions)) } ?? [:]
+        func records(_ topic: String) -> Int64? {
+            poll.flatMap { Self.count($0.partitions(of: topic), in: ranges) }
+        }
         var defaults: [(key: String, value: String?)] = []
         for case .configure(.allBrokers, let values) in changes { defaults += values }
         return try zip(changes, reaches).map { change, reach in
@@ -99,14 +104,22 @@ package struct LossSurvey {
                 let wasWritten: Bool = partitions.contains { ranges[$0]?.upperBound != 0 }
                 return wasWritten && upserted().contains(topic)
                     ? [Loss(.upsertKeys, of: topic)] : []
-            case (.deleteTopic(let topic), let poll?):
-                let count: Int64? = Self.count(poll.partitions(of: topic), in: ranges)
-                return [Loss(.topic, of: topic, count: count)]
+            case (.deleteTopic(let topic), .some):
+                return [Loss(.topic, of: topic, count: records(topic))]
+            case (.dropTable(let topics, let subjects, let tables), _):
+                return losses(
+                    dropping: topics, subjects: subjects, lakeTables: tables, records: records)
+            case (.truncate(let topic), _):
+                return losses(truncating: topic, records: records(topic))
             case (.deleteRecords(let topic, let before), let poll?):
                 return [Self.loss(of: topic, before: before, poll, ranges)]
             case (.removeReplicas(let topic), _): return [Loss(.replicas, of: topic)]
             case (.dropLakeTable(let table), _) where table.ownsFiles:
-                return [Loss(.lakeTable, of: table.name, count: table.rows < 0 ? nil : table.rows)]
+                return [
+                    Loss(
+                        .lakeTable(hasHistory: table.mode == "upsert"), of: table.name,
+                        count: table.rows < 0 ? nil : table.rows)
+                ]
             case (.deleteGroup(let group), _):
                 let isShare: Bool = (try? client.describeGroup(group))?.isShare == true
                 // A broker leaves out the offsets of the topics that it hides.
@@ -182,8 +195,9 @@ extension LossSurvey.Change {
             .none
         case .configure(.broker, _), .configure(.allBrokers, _): .allTopics
         case .configure(.topic(let name), _), .addPartitions(let name), .deleteTopic(let name),
-            .deleteRecords(let name, _):
+            .deleteRecords(let name, _), .truncate(let name):
             .topics([name])
+        case .dropTable(let topics, _, _): .topics(topics)
         case .abort(let transaction): .topics(transaction.recordPartitions.map(\.topic))
         case .abortInPartition(let producer): .topics([producer.topic])
         case .configure, .removeReplicas, .dropLakeTable, .deleteGroup, .deleteOffsets,

@@ -103,32 +103,6 @@ package struct SettingChanges {
     }
 }
 
-extension KafkaClient {
-    /// Says why a limit of retention would delete nothing from a new topic.
-    ///
-    /// If the brokers hide their defaults, it objects only to what no default would make effective.
-    package func idleRetention(ofNew configs: [String: String]) -> String? {
-        let changes: [(key: String, value: String?)] = configs.sorted { $0.key < $1.key }.map {
-            ($0, $1)
-        }
-        let kinds: [String: String] = [
-            "cleanup.policy": "log.cleanup.policy",
-            TopicSettings.disklessName: DisklessConfiguration.defaultSetting,
-        ]
-        // Only a topic that looks wrong under Kafka's defaults costs a request.
-        guard SettingChanges.idleRetention(in: changes, beside: [:]) != nil else { return nil }
-        guard let broker = try? metadata(of: []).brokers.first?.nodeId,
-            let defaults = try? self.configs(of: .broker(broker), keys: Array(kinds.values))
-        else {
-            return SettingChanges.idleRetention(
-                in: changes.filter { !$0.key.hasPrefix("local.") }, beside: [:])
-        }
-        return SettingChanges.idleRetention(
-            in: changes,
-            beside: kinds.compactMapValues { name in defaults.first { $0.name == name }?.value })
-    }
-}
-
 extension Failure {
     /// A setting that the resource does not have.
     package static func noSetting(

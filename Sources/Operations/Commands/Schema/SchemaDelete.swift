@@ -70,18 +70,8 @@ struct SchemaDelete: ParsableCommand {
 
     private func confirm(only version: Int?, _ client: RegistryClient) throws {
         try consent.obtain(dryRun) {
-            subjects.map { subject in
-                let count: Int?
-                do throws(RegistryError) {
-                    count = try client.versions(of: subject.text, deleted: permanent).count {
-                        $0 == version ?? $0
-                    }
-                } catch {
-                    count = error.isMissing ? 0 : nil
-                }
-                return Loss(
-                    .schemas(isPermanent: permanent), of: subject.text, count: count.map(Int64.init)
-                )
+            subjects.map {
+                Loss(deleting: $0.text, only: version, isPermanent: permanent, in: client)
             }
         }
     }

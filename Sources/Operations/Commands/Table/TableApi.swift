@@ -102,16 +102,6 @@ package struct TableApi {
     /// The description of the topic's table.
     package func describe() throws -> JSON { try json("GET", path("/table")) }
 
-    /// A number in the description at a path; nil if the API does not tell it.
-    func count(_ member: String, at path: String) -> Int64? {
-        (try? json("GET", path))?[member]?.integer
-    }
-
-    /// Nil if the API does not tell them.
-    func rows(ofLakeTable name: String) -> Int64? {
-        count("rows", at: "/tables/\(name.percentEncoded)")
-    }
-
     private func refusal(in reply: HttpReply) -> any Error {
         guard ![414, 431].contains(reply.status) else {
             return Failure(

@@ -37,7 +37,7 @@ struct TableDrop: ParsableCommand {
             var found: JSON?
             try consent.obtain(dryRun) {
                 found = try drop(by: api, isDryRun: true)
-                return found.map { losses(in: $0, api) } ?? []
+                return found.map { [Loss](reportedIn: $0) } ?? []
             }
             try dryRun.perform { found = try drop(by: api, isDryRun: false) }
             guard let answer = found else {
@@ -61,17 +61,5 @@ struct TableDrop: ParsableCommand {
         return try ifExists
             ? api.find("DELETE", api.path("/table"), query: query)
             : api.json("DELETE", api.path("/table"), query: query)
-    }
-
-    private func losses(in answer: JSON, _ api: TableApi) -> [Loss] {
-        func names(_ member: String) -> [String] {
-            answer[member]?.items?.compactMap(\.string) ?? []
-        }
-        let topics: [Loss] = names("topics").map {
-            Loss(.table, of: $0, count: api.count("records", at: api.of($0).path()))
-        }
-        let subjects: [Loss] = names("subjects").map { Loss(.schemas(isPermanent: false), of: $0) }
-        return (topics.isEmpty ? subjects : topics)
-            + names("lakeTables").map { Loss(.lakeTable, of: $0, count: api.rows(ofLakeTable: $0)) }
     }
 }

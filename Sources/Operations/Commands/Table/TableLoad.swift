@@ -268,7 +268,7 @@ struct TableLoad: ParsableCommand {
 
     private func definition(of load: FileLoad, replaces: Bool) -> [(String, JSON)] {
         let settings: [(String, JSON)] = config.map { pair in
-            (pair.key, .string(pair.numberOfUnits.map { "\($0)" } ?? pair.value))
+            (pair.key, .string(SettingUnits.plain(pair.value, of: pair.key)))
         }
         let members: [(String, JSON?)] = [
             ("columns", .array(load.columns.map(\.declaration))),

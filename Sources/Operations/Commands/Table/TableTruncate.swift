@@ -30,7 +30,7 @@ struct TableTruncate: ParsableCommand {
             var answer: JSON = .null
             try consent.obtain(dryRun) {
                 answer = try truncate(by: api, isDryRun: true)
-                return losses(api)
+                return [Loss](reportedIn: answer)
             }
             try dryRun.perform { answer = try truncate(by: api, isDryRun: false) }
             if let warning = answer["warning"]?.string { Notice.print("warning: \(warning)") }
@@ -42,14 +42,5 @@ struct TableTruncate: ParsableCommand {
 
     private func truncate(by api: TableApi, isDryRun: Bool) throws -> JSON {
         try api.json("POST", api.path("/truncate"), body: .object([("dryRun", .bool(isDryRun))]))
-    }
-
-    /// A lake table can have rows that the topic no longer has.
-    private func losses(_ api: TableApi) -> [Loss] {
-        let lakes: [String] = ((try? api.json("GET", "/tables"))?.items ?? []).filter {
-            $0["topic"]?.string == topic && $0["state"]?.string != "dropped"
-        }.compactMap { $0["table"]?.string }
-        return [Loss(.truncation, of: topic, count: api.count("records", at: api.path()))]
-            + lakes.map { Loss(.lakeRows, of: $0, count: api.rows(ofLakeTable: $0)) }
     }
 }

@@ -1,3 +1,4 @@
+import Administration
 internal import ArgumentParser
 import Commands
 import ObjectStorage

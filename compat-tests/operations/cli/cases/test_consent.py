@@ -1,5 +1,6 @@
 """No command destroys or opens something unasked, and none accepts a value that has no effect."""
 
+import contextlib
 import json
 import os
 import pty
@@ -8,7 +9,7 @@ import subprocess
 import time
 
 import pytest
-from confluent_kafka import Producer
+from confluent_kafka import Consumer, Producer
 from lib import commands
 from lib.cluster import Cluster, until
 from lib.commands import said, strom
@@ -37,6 +38,20 @@ def answering(answer, broker, *words):
     finally:
         os.close(keyboard)
         os.close(terminal)
+
+
+@contextlib.contextmanager
+def question(broker, *words):
+    """Lets a command wait at its question, and then answers yes."""
+    keyboard, terminal = pty.openpty()
+    with open(keyboard, "wb", buffering=0) as keys, open(terminal, "rb") as typed:
+        with subprocess.Popen([binary(), *words, "-b", broker.bootstrap], stdin=typed, stderr=subprocess.PIPE, text=True) as command:
+            try:
+                assert any("type yes" in notice for notice in command.stderr)
+                yield command
+            finally:
+                keys.write(b"yes\n")
+            command.said = command.stderr.read()
 
 
 def test_a_script_needs_yes_for_a_retention_that_deletes_most_records(broker):
@@ -164,6 +179,49 @@ def test_one_question_covers_all_groups(broker):
     assert done.returncode == 0 and done.stderr.count("type yes") == 1 and done.stderr.count("skips 2 records") == 2, done
 
 
+def test_a_group_that_the_question_leaves_out_is_not_reset(broker):
+    fill(broker, "orders", [0, 0])
+    for group in "idle", "busy":
+        strom(broker, "group", "reset", group, "--create", "--topic", "orders", "--to-earliest", "--execute")
+    member = Consumer({"bootstrap.servers": broker.bootstrap, "group.id": "busy", "enable.auto.commit": False})
+    member.subscribe(["orders"])
+    until(lambda: member.poll(0.1), "a record")
+    with question(broker, *"group reset idle busy --topic orders --to-latest --execute".split()) as command:
+        member.close()
+        until(lambda: "Empty" in strom(broker, "group", "describe", "busy"), "an empty group")
+    offsets = [json.loads(strom(broker, "group", "offsets", group, "--json"))[0]["committed"] for group in ("idle", "busy")]
+    assert (command.returncode, offsets) == (1, [2, 0]), command.said
+
+
+def test_a_transaction_that_begins_during_the_question_is_not_aborted(broker):
+    fill(broker, "orders", [])
+    producer = Producer({"bootstrap.servers": broker.bootstrap, "transactional.id": "paying"})
+    producer.init_transactions(60)
+
+    def begin():
+        producer.begin_transaction()
+        producer.produce("orders", "x")
+        assert producer.flush(60) == 0
+
+    begin()
+    with question(broker, "txn", "abort", "paying") as command:
+        producer.commit_transaction(60)
+        begin()
+    assert command.returncode == 1 and "meanwhile" in command.said
+    producer.commit_transaction(60)
+
+
+def test_one_question_covers_all_lake_tables_and_their_histories():
+    with served() as api:
+        for topic, mode in ("clicks", "append"), ("prices", "upsert"):
+            strom(api.broker, "topic", "create", topic, "-c", "strom.lake=iceberg", "-c", f"strom.lake.mode={mode}")
+            strom(api.broker, "produce", topic, "-K", ":", text="tea:3\n")
+            strom(api.broker, "topic", "delete", topic)
+        done = answering("yes\nno", api.broker, "lake", "drop", "clicks", "prices")
+        assert done.returncode == 0 and done.stderr.count("type yes") == 1, done
+        assert done.stderr.count("(up to 1 row)") == 2 and done.stderr.count("its changelog and binlog") == 1, done
+
+
 def test_a_user_with_rights_on_a_prefix_gets_true_answers(broker_with):
     broker = broker_with([*rights.PROTECTED, "log.retention.hours=1"])
     for line in "--topic shop. --pattern prefixed", "--group shop":
@@ -173,12 +231,22 @@ def test_a_user_with_rights_on_a_prefix_gets_true_answers(broker_with):
         return rights.run(broker, *line.split(), user="mover", text="")
 
     assert "would delete nothing" in run("topic create shop.rates -c cleanup.policy=compact -c retention.ms=1d").stderr
+    assert "without tiered storage" in run("topic create shop.rates -c local.retention.ms=1d").stderr
     assert run("topic create shop.orders -c retention.bytes=1GiB -c retention.ms=30d").returncode == 0
     assert run("config delete --topic shop.orders retention.bytes").returncode == 0
     assert "--yes" in run("config delete --topic shop.orders retention.ms").stderr
     rights.admin(broker, "topic", "create", "hidden")
     rights.admin(broker, *"group reset shop --create --topic hidden --topic shop.orders --to-earliest --execute".split())
     assert "the offsets of group shop\n" in run("group delete shop --dry-run").stderr
+
+
+def test_a_new_topic_is_judged_by_the_defaults_of_its_cluster(broker_with):
+    broker = broker_with([*rights.PROTECTED, "log.cleanup.policy=compact"])
+    rights.admin(broker, *"acl add --allow mover --operation all --topic shop. --pattern prefixed".split())
+    for user in "admin", "mover":
+        line = f"topic create shop.{user} -c retention.ms=1d".split()
+        assert "would delete nothing" in rights.run(broker, *line, user=user, text="").stderr
+        assert rights.run(broker, *line, "-c", "cleanup.policy=delete", user=user, text="").returncode == 0
 
 
 def test_the_api_names_the_losses_of_a_topic_a_group_and_an_upsert_table():
@@ -203,15 +271,8 @@ def test_the_tools_of_kafka_do_not_ask(broker):
 def test_an_acl_that_is_added_during_the_question_stays(broker_with):
     broker = broker_with(rights.PROTECTED)
     rights.admin(broker, *"acl add --allow ann --operation read --topic a".split())
-    keyboard, terminal = pty.openpty()
-    line = [binary(), "acl", "delete", "--topic", "a", "-b", broker.bootstrap, "--command-config", rights.login(broker, "admin")]
-    with open(keyboard, "wb", buffering=0) as keys, open(terminal, "rb") as typed:
-        with subprocess.Popen(line, stdin=typed, stderr=subprocess.PIPE, text=True) as command:
-            try:
-                assert any("type yes" in notice for notice in command.stderr)
-                rights.admin(broker, *"acl add --deny spy --operation read --topic a".split())
-            finally:
-                keys.write(b"yes\n")
+    with question(broker, "acl", "delete", "--topic", "a", "--command-config", rights.login(broker, "admin")) as command:
+        rights.admin(broker, *"acl add --deny spy --operation read --topic a".split())
     left = rights.admin(broker, "acl", "list")
     assert command.returncode == 0 and "spy" in left and "ann" not in left, left
 

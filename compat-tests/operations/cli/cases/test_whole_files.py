@@ -5,6 +5,7 @@ import json
 from lib.api import SERVED
 from lib.cluster import until
 from lib.commands import run, said, strom
+from lib.declared import own, values
 from lib.mirror import rights
 from lib.records import served
 
@@ -140,6 +141,27 @@ def test_an_export_has_idle_retentions_and_says_what_it_leaves_out(api, broker_w
     assert exported.stderr == "" and exported.stdout.count("idle_configs") == 2
     strom(second, "apply", "-", text=exported.stdout)
     assert strom(second, "export", "--with-schemas") == exported.stdout
+
+
+def test_the_copy_of_a_table_keeps_its_rows_as_long_as_the_original(api, broker_with):
+    strom(api.broker, "topic", "create", "adopted")
+    for table in "adopted", "created":
+        strom(api.broker, "table", "load", table, "-", text="id\n1\n")
+    exported, second = strom(api.broker, "export", "--with-schemas"), broker_with(SERVED)
+    strom(second, "apply", "-", text=exported)
+    for broker in api.broker, second:
+        assert [values(broker, table)["retention.ms"] for table in ("adopted", "created")] == ["604800000", "-1"]
+        strom(broker, "diff", "-", text=exported)
+    assert strom(second, "export", "--with-schemas") == exported
+
+
+def test_the_api_takes_units(api):
+    api.post("/topics", {"topic": "t", "configs": {"retention.ms": "2h"}}, status=201)
+    api.patch("/topics/t/configs", {"configs": {"segment.bytes": "64MiB"}})
+    assert own(api.broker, "t") == {"retention.ms": "7200000", "segment.bytes": str(64 << 20)}
+    api.put("/topics/u/table", {"columns": [{"name": "n", "type": "int"}], "configs": {"retention.ms": "1d"}}, status=201)
+    api.patch("/topics/u/table", {"configs": {"retention.bytes": "1GB"}})
+    assert own(api.broker, "u") == {"retention.ms": "86400000", "retention.bytes": "1000000000"}
 
 
 def test_no_new_topic_or_table_takes_a_retention_without_effect(api):

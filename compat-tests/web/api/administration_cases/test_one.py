@@ -111,6 +111,7 @@ def test_a_reset_does_what_its_preview_shows(api):
                               ("time", HOUR_AGO + 1500, 2), ("offset", 4, 4)]:
         body = {"to": to} | ({"value": value} if value else {})
         preview = api.post("/groups/late/reset/preview", body)
+        assert column(preview.pop("losses"), "cause") == ["offsets"]
         assert api.post("/groups/late/reset", body) == preview | {"executed": True}
         assert column(command(api, "group", "offsets", "late"), "committed") == [offset]
     group = api.get("/groups/late")
@@ -217,9 +218,12 @@ def test_open_and_hanging_transactions_are_aborted(api):
     hanging = {"topic": "hung", "partition": 0, "openSince": 0}
     assert includes(api.get("/hanging-transactions", maxTimeoutMs=0)["transactions"], [hanging])
     assert api.get("/hanging-transactions", maxTimeoutMs=86400000)["transactions"] == []
+    assert column(api.post("/hanging-transactions/abort/preview", hanging), "cause") == ["transaction"]
     api.post("/hanging-transactions/abort", hanging)
+    api.post("/hanging-transactions/abort/preview", hanging, status=404)
     api.post("/hanging-transactions/abort", hanging, status=404)
     assert [api.post("/transactions/money/abort")["aborted"] for _ in range(2)] == ["money", None]
+    assert api.post("/transactions/money/abort/preview") == []
     assert api.get("/transactions", state="Ongoing")["transactions"] == []
     api.get("/transactions/nobody", status=404)
 

@@ -21,11 +21,12 @@ function edit(view, name) {
 }
 
 /** @param {View} view @param {string} name */
-function remove(view, name) {
+async function remove(view, name) {
     confirmLoss(view, {
         title: "Delete the user",
         verb: "Delete",
         done: "Deleted",
+        losses: await call("POST", path`users/${name}/delete/preview`),
         loses: `Nobody can log in as ${name} after this. Its ACLs, quotas and open connections stay.`,
         act: () => call("DELETE", path`users/${name}`),
     });

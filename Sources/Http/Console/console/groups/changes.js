@@ -1,7 +1,7 @@
 // The dialogs that change groups.
 /** @import {View} from "../ui/view.js" */
 import { call, path } from "../lib/api.js";
-import { count, plural, sum } from "../lib/format.js";
+import { count } from "../lib/format.js";
 import { ask, confirmLoss, lossNotices } from "../ui/dialog.js";
 import { choice, field, LIST_OF_NUMBERS, LOCAL_TIME, numbers } from "../ui/form.js";
 import { notice, row } from "../ui/parts.js";
@@ -20,14 +20,9 @@ const topicChoice = (partitions, all) =>
     choice("Topic", "topic", { "": all, ...Object.fromEntries(partitions.map(({ topic }) => [topic, topic])) });
 
 /** @param {Api.ResetResult} result */
-function consequences({ partitions, hasMembers }) {
-    const steps = partitions.map((p) => p.to - (p.from ?? p.to));
-    const skipped = sum(steps, (step) => Math.max(0, step)), repeated = sum(steps, (step) => Math.max(0, -step));
+function consequences({ partitions, hasMembers, losses = [] }) {
     return [
-        notice(
-            skipped ? "warn" : "info",
-            `The group will read ${plural(repeated, "record")} again, and skip ${count(skipped)}.`,
-        ),
+        lossNotices(losses),
         hasMembers && notice("bad", "The group has members. Stop its consumers before the reset."),
         grid("preview", partitions.slice(0, PAGE_ROWS), [
             { title: "Partition", value: (p) => `${p.topic}:${p.partition}` },

@@ -2,7 +2,6 @@
 /** @import {Version} from "../schemas/registry.js" */
 import { call, optional, path } from "../lib/api.js";
 import { h, withControl } from "../lib/dom.js";
-import { plural } from "../lib/format.js";
 import { comparison } from "../schemas/comparison.js";
 import { changeLevel, formatOf, register, textOf } from "../schemas/registry.js";
 import { confirmLoss } from "../ui/dialog.js";
@@ -22,14 +21,13 @@ async function load({ signal, query }, subject) {
     return { numbers, shown, other: earlier ? await version(earlier) : null, level: config?.compatibilityLevel };
 }
 
-/** @param {View} view @param {string} subject @param {number[]} numbers @param {number} [version] */
-function remove(view, subject, numbers, version) {
-    const what = version ? `version ${version}` : plural(numbers.length, "version");
+/** @param {View} view @param {string} subject @param {number} [version] */
+async function remove(view, subject, version) {
     confirmLoss(view, {
         title: version ? "Delete the version" : "Delete the subject",
         verb: "Delete",
-        loses:
-            `This deletes ${what} of ${subject}. Producers can no longer look that up; written records stay readable.`,
+        losses: await call("POST", "subjects/delete/preview", { body: { subject, version } }),
+        loses: "Producers can no longer look them up. Written records stay readable.",
         done: "Deleted",
         async act() {
             await call("DELETE", path`/subjects/${subject}` + (version ? `/versions/${version}` : ""));
@@ -49,7 +47,7 @@ export const show = (view, subject) =>
         const text = textOf(shown), { references = [] } = shown;
         const tools = [
             picker("Version", "version", shown.version),
-            numbers.length > 1 && action("Delete version", () => remove(view, subject, numbers, shown.version), "bad"),
+            numbers.length > 1 && action("Delete version", () => remove(view, subject, shown.version), "bad"),
         ];
         const changes = other && stack(comparison(textOf(other), text));
         const referred = pairs(references.map((r) => [r.name, [link("schemas", r.subject), `, version ${r.version}`]]));
@@ -57,7 +55,7 @@ export const show = (view, subject) =>
             heading(subject, {
                 under: "Schemas",
                 actions: [
-                    action("Delete subject", () => remove(view, subject, numbers), "bad"),
+                    action("Delete subject", () => remove(view, subject), "bad"),
                     level && action("Change compatibility", () => changeLevel(view, path`/config/${subject}`, level)),
                     action("Add version", () => register(view, shown), "primary"),
                 ],

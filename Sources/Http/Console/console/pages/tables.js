@@ -5,7 +5,7 @@ import { h } from "../lib/dom.js";
 import { bytes, count, sentence } from "../lib/format.js";
 import { tableReaders } from "../topics/readers.js";
 import { loadFile } from "../rows/load.js";
-import { confirmLoss } from "../ui/dialog.js";
+import { confirmLoss, lossNotices } from "../ui/dialog.js";
 import { check } from "../ui/form.js";
 import { action, badge, card, empty, facts, heading, link, notice, pairs, prose, since, stack } from "../ui/parts.js";
 import { table } from "../ui/table.js";
@@ -16,12 +16,13 @@ const stateOf = ({ state, error }) => error ? badge("failing", "bad") : badge(st
 /** @param {View} view @param {Api.Table} t */
 function one(view, t) {
     const route = path`tables/${t.table}`;
-    const drop = () =>
+    const drop = async () =>
         confirmLoss(null, {
             title: "Drop the table",
             verb: "Drop",
             done: "The table is dropped",
-            loses: `This deletes ${t.table} with all its rows (${count(t.rows)}) and files for good.`,
+            losses: await call("POST", `${route}/delete/preview`),
+            loses: `The table ${t.table} goes for good.`,
             typed: t.table,
             act: () => call("DELETE", route).then(() => location.hash = "#/tables"),
         });
@@ -65,15 +66,18 @@ function one(view, t) {
 
 /** @param {View} view @param {Api.SqlTable} table */
 function dropSqlTable(view, { topic, lake }) {
+    /** @param {Record<string, string>} values @param {string} [dryRun] */
+    const drop = ({ keepLake }, dryRun) =>
+        call("DELETE", path`topics/${topic}/table`, { query: { lake: keepLake ? "keep" : "drop", dryRun } });
     confirmLoss(view, {
         title: "Drop the table",
         verb: "Drop",
         done: `Dropped ${topic}`,
-        loses: `This deletes ${topic} with its topic, its schemas and all its rows for good.`,
+        loses: `The table ${topic} and its topic go for good.`,
         more: () => check(lake ? "Keep its lake table" : "Keep any lake table that it has had", "keepLake"),
         typed: topic,
-        act: ({ keepLake }) =>
-            call("DELETE", path`topics/${topic}/table`, { query: { lake: keepLake ? "keep" : "drop" } }),
+        caution: async (values) => lossNotices((await drop(values, "true")).losses),
+        act: (values) => drop(values),
     });
 }
 

@@ -16,26 +16,26 @@ const stateOf = (t) =>
         /Abort/.test(t.state) ? "warn" : /Commit/.test(t.state) ? "good" : t.state === "Ongoing" ? "info" : "",
     );
 
-/** @param {View} view @param {{loses: string, typed?: string}} question @param {() => Promise<{aborted: unknown}>} abort */
-function abortButton(view, question, abort) {
-    const act = async () => (await abort()).aborted ? "Aborted" : "The transaction had ended already";
-    return action(
-        "Abort",
-        () => confirmLoss(view, { title: "Abort the transaction", verb: "Abort", ...question, act }),
-        "bad",
-    );
+/**
+ * @param {View} view @param {string} route @param {{body?: unknown, loses: string, typed?: string}} question
+ * @param {() => Promise<void>} [check] throws if the question no longer holds
+ */
+function abortButton(view, route, { body, ...question }, check) {
+    async function act() {
+        await check?.();
+        return (await call("POST", route, { body })).aborted ? "Aborted" : "The transaction had ended already";
+    }
+    async function confirm() {
+        const losses = await call("POST", `${route}/preview`, { body });
+        confirmLoss(view, { title: "Abort the transaction", verb: "Abort", losses, ...question, act });
+    }
+    return action("Abort", confirm, "bad");
 }
 
 /** @param {View} view @param {string} id @param {{prepared: boolean, producer: number, producerEpoch: number}} shown */
 function abortOf(view, id, shown) {
-    const question = shown.prepared
-        ? {
-            loses:
-                `The transaction of ${id} is prepared, and its job counts on its records. This discards them for good.`,
-            typed: id,
-        }
-        : { loses: `This discards the records of the open transaction of ${id}, and fences its producer.` };
-    return abortButton(view, question, async () => {
+    const question = { loses: `The producer of ${id} is fenced.`, typed: shown.prepared ? id : undefined };
+    return abortButton(view, path`transactions/${id}/abort`, question, async () => {
         // While the question was open, the job may have prepared this transaction or begun another.
         const now = await view.get("transactions/{id}", [id]);
         const isSame = now.prepared === shown.prepared && now.producer === shown.producer &&
@@ -46,7 +46,6 @@ function abortOf(view, id, shown) {
                 "The transaction has changed meanwhile, so nothing was aborted. Close this, and look again.",
             );
         }
-        return call("POST", path`transactions/${id}/abort`);
     });
 }
 
@@ -73,10 +72,8 @@ async function hanging(view) {
     const { transactions, unreachable } = await view.get("hanging-transactions");
     /** @param {typeof transactions[0]} transaction */
     function abort({ topic, partition, openSince, producer }) {
-        const loses =
-            `This discards what producer ${producer} has written to ${topic}:${partition} from offset ${openSince} on.`;
-        const body = { topic, partition, openSince };
-        return abortButton(view, { loses }, () => call("POST", "hanging-transactions/abort", { body }));
+        const loses = `The transaction of producer ${producer} begins at offset ${openSince}.`;
+        return abortButton(view, "hanging-transactions/abort", { body: { topic, partition, openSince }, loses });
     }
     return () => [
         incomplete(unreachable),

@@ -1,7 +1,7 @@
 // Deletes rows of a table without a primary key.
 import { call, Failure, path } from "../lib/api.js";
 import { plural } from "../lib/format.js";
-import { ask, confirmLoss } from "../ui/dialog.js";
+import { ask, confirmLoss, lossNotices } from "../ui/dialog.js";
 import { field } from "../ui/form.js";
 import { notice, toast } from "../ui/parts.js";
 
@@ -28,11 +28,9 @@ export function deleteRows(view, topic, value) {
         destroys: true,
         body: () => [field("Condition in SQL", "filter", { value, required: true, placeholder: "day = '2026-12-01'" })],
         async preview({ filter }) {
-            const { deleted } = await deletion(topic, { filter, dryRun: true });
-            return notice(
-                "bad",
-                `This deletes ${plural(deleted ?? 0, "row")} for good. Consumers still get their records.`,
-            );
+            const { losses = [] } = await deletion(topic, { filter, dryRun: true });
+            const rest = losses.length ? "Consumers still get their records." : "No row meets this condition now.";
+            return [lossNotices(losses), notice("info", rest)];
         },
         async act({ filter }, { signal }) {
             const { deleted, warning } = await deletion(topic, { filter }, signal);
@@ -43,15 +41,17 @@ export function deleteRows(view, topic, value) {
 }
 
 /** @param {{refresh: () => unknown}} view @param {string} topic */
-export function truncate(view, topic) {
+export async function truncate(view, topic) {
+    const route = path`topics/${topic}/truncate`;
     confirmLoss(view, {
         title: "Truncate the table",
         verb: "Truncate",
         done: `Truncated ${topic}`,
-        loses: `This deletes all rows and records of ${topic} for good. Its columns stay.`,
+        losses: (await call("POST", route, { body: { dryRun: true } })).losses,
+        loses: `The columns of ${topic} stay.`,
         typed: topic,
         async act() {
-            const { warning } = await call("POST", path`topics/${topic}/truncate`, { body: {} });
+            const { warning } = await call("POST", route, { body: {} });
             if (warning) toast(warning);
         },
     });

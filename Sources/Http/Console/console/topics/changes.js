@@ -62,12 +62,12 @@ export function create() {
 /** @param {Api.Topic} topic */
 export async function remove({ topic, bytes: local, storedBytes, groups }) {
     const size = Math.max(local ?? 0, storedBytes ?? 0);
-    const losses = lossNotices(await call("POST", path`topics/${topic}/delete/preview`));
     confirmLoss(null, {
         title: "Delete the topic",
         verb: "Delete",
+        losses: await call("POST", path`topics/${topic}/delete/preview`),
         loses: `The topic ${topic}${size ? ` (${bytes(size)})` : ""} goes for good.`,
-        more: () => [losses, groups.length > 0 && `These groups lose their offsets in it: ${groups.join(", ")}.`],
+        more: () => groups.length > 0 && `These groups lose their offsets in it: ${groups.join(", ")}.`,
         typed: topic,
         done: `Deleted ${topic}`,
         async act() {

@@ -92,18 +92,19 @@ export const lossNotices = (losses) =>
     losses.length > 0 && losses.map(({ text }) => notice("bad", prose(`This ${text}.`)));
 
 /**
- * Says what will be lost, and with `typed` asks for that name.
+ * Says what will be lost, and with `typed` asks for that name. `losses` come from a preview, and `loses` adds to them.
  * @param {{refresh: () => unknown}?} view
- * @param {Omit<Question, "body"> & {loses: string, typed?: string, more?: Question["body"]}} question
+ * @param {Omit<Question, "body"> & {losses?: Api.RecordLoss[], loses?: string, typed?: string, more?: Question["body"]}} question
  */
-export function confirmLoss(view, { loses, typed, more, act, ...question }) {
+export function confirmLoss(view, { losses = [], loses, typed, more, act, ...question }) {
     ask(view, {
         ...question,
         destroys: true,
         body: (
             values,
         ) => [
-            notice("bad", loses),
+            lossNotices(losses),
+            loses && notice(losses.length ? "info" : "bad", loses),
             more?.(values),
             typed && field(`Type ${typed} to confirm`, "typed", { required: true }),
         ],

@@ -57,7 +57,8 @@ package struct LossConsent: ParsableArguments {
     /// False where the name of the command says all, so that a script need not wait for the counts.
     private func checksInScripts(_ change: LossSurvey.Change) -> Bool {
         switch change {
-        case .removeReplicas, .deleteTopic, .deleteRecords, .dropLakeTable, .deleteGroup,
+        case .removeReplicas, .deleteTopic, .deleteRecords, .dropTable, .truncate, .dropLakeTable,
+            .deleteGroup,
             .deleteOffsets, .resetOffsets:
             false
         case .configure, .addPartitions, .deleteUser, .addAcl, .removeAcl: isNeeded

@@ -1,6 +1,6 @@
 import Testing
 
-@testable import Commands
+@testable import Administration
 
 struct ByteCountTests {
     @Test(arguments: [
