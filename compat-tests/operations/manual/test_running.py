@@ -10,7 +10,7 @@ from lib.strom import ROOT
 pytestmark = pytest.mark.smoke
 PAGES = [
     "how-to/tls", "how-to/security", "how-to/operations", "how-to/opentelemetry",
-    "reference/http", "reference/api-rows", "reference/filters",
+    "reference/http", "reference/api-rows", "reference/filters", "reference/mirror",
 ]
 # Ids, cursors and times differ from run to run.
 VARYING = [
