@@ -42,7 +42,10 @@ def test_the_dialogs_of_a_table_count_its_rows_in_the_log_and_in_the_lake(site, 
         tab.fill({"Condition in SQL": condition})
         tab.click("Preview")
         tab.sees(words)
-    tab.click("Cancel", "Truncate")
+    tab.click("Cancel")
+    strom("config", "delete", "--topic", "sales", "strom.lake", to=site.cluster.bootstrap)
+    tab.page.get_by_role("button", name="Truncate").evaluate("button => { button.click(); button.click(); }")
+    tab.sees("keeps deleted rows until strom.lake is set again")
     tab.sees("all rows and records of sales (up to 4 records)", "all rows of the lake table sales (up to 3 rows)")
     tab.click("Cancel")
     tab.open("tables?sql.q=sales")
@@ -50,7 +53,7 @@ def test_the_dialogs_of_a_table_count_its_rows_in_the_log_and_in_the_lake(site, 
     tab.fill({"Type sales to confirm": "sales"})
     tab.click("Drop")
     tab.sees("the table sales with its schemas and records (up to 4 records)", "the lake table sales with")
-    tab.fill({"Keep its lake table": True})
+    tab.fill({"Keep any lake table that it has had": True})
     tab.click("Drop")
     tab.sees("the table sales with its schemas")
     expect(tab.dialog).not_to_contain_text("the lake table sales with")
@@ -72,7 +75,7 @@ def test_the_dialogs_of_a_subject_a_transaction_and_a_user_name_their_losses(sit
     site.call("POST", "users", {"name": "ANONYMOUS", "password": "secret"})
     for page, opener, words in [
         ("schemas/counts", "Delete subject", "schemas of counts (up to 2 versions)"),
-        ("schemas/counts", "Delete version", "schemas of counts (up to 1 version)"),
+        ("schemas/counts", "Delete version", "Delete version 2"),
         ("transactions/all/paying", "Abort", "the transaction of paying (up to 1 record)"),
         ("access/users", "Delete", "can lock you out"),
     ]:

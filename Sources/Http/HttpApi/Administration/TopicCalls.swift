@@ -51,7 +51,8 @@ enum TopicCalls {
         }
         let pairs: [(String, String)] = (configs ?? []).map { ($0.key, $0.value) }
         if call.broker.image.topics[name] == nil,
-            let objection = NewTopics(call.client).idleRetention(of: name, Dictionary(pairs) { $1 })
+            let objection = NewTopics(call.client).idleRetention(
+                of: name, size: (partitions, replicas), Dictionary(pairs) { $1 })
         {
             throw ApiError(400, "topic \(name): \(objection)")
         }

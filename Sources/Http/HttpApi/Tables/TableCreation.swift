@@ -251,21 +251,20 @@ extension TableCreation {
         for (name, value) in try body["configs"].given?.entries() ?? [] {
             given[name] = try value.value(ofSetting: name)
         }
-        try Self.requireEffect(of: given, beside: settings, isReplacement: old != nil, call)
-        settings.merge(given) { $1 }
         let (partitions, replicas) = try TopicCalls.size(in: body)
         self.init(
-            schemas: table.schemas, generator: table.generator, settings: settings,
+            schemas: table.schemas, generator: table.generator,
+            settings: settings.merging(given) { $1 },
             size: (
                 partitions < 0 ? old?.partitions ?? -1 : partitions,
                 replicas < 0 ? old?.replicas ?? -1 : replicas
             ), call: call)
+        try requireEffect(of: given, beside: settings, isReplacement: old != nil)
     }
 
     /// Throws for a given retention that would delete nothing, unless the topic has that value already.
-    private static func requireEffect(
-        of given: [String: String], beside stored: [String: String], isReplacement: Bool,
-        _ call: ApiCall
+    private func requireEffect(
+        of given: [String: String], beside stored: [String: String], isReplacement: Bool
     ) throws {
         let topic: String = call.parameters[0]
         let present: [String: String] = call.broker.image.overrides(of: .topic(topic))
@@ -277,7 +276,8 @@ extension TableCreation {
         let all: [String: String] = kept.merging(given) { $1 }.filter {
             !$0.key.contains("retention.") || given[$0.key] != nil && present[$0.key] != $0.value
         }
-        guard let objection = NewTopics(call.client).idleRetention(of: topic, all) else { return }
+        guard let objection = NewTopics(call.client).idleRetention(of: topic, size: size, all)
+        else { return }
         try call.require(.write, onTopic: topic)
         throw ApiError(400, "table \(topic): \(objection)")
     }

@@ -61,7 +61,8 @@ struct Comparison {
     private func compare(topics: [DeclaredTopic]) throws -> [Difference] {
         let names: Set<String> = Set(topics.map(\.name))
         let all: [MetadataResponse.Topics] = try client.metadata(of: nil).topics
-        let keys: [String] = Array(Set(topics.flatMap(\.configs.keys) + PresentTopic.basicKeys))
+        let keys: [String] = Array(
+            Set(topics.flatMap { Array($0.configs.keys) + $0.inherited } + PresentTopic.basicKeys))
         let found: [PresentTopic] = try PresentTopic.all(
             all.filter { names.contains($0.name ?? "") }, keys: findsExtras ? nil : keys, by: client
         )
@@ -134,7 +135,9 @@ struct Comparison {
                     ?? [Step(.create(topic), for: topic.source)],
                 // The HTTP API checks the settings of a table.
                 objection: topic.table == nil
-                    ? judge.idleRetention(of: topic.name, topic.activeConfigs) : nil)
+                    ? judge.idleRetention(
+                        of: topic.name, size: (topic.partitions ?? -1, topic.replicas ?? -1),
+                        topic.activeConfigs) : nil)
         }
     }
 
@@ -171,15 +174,18 @@ struct Comparison {
             others += try table.differences(
                 of: topic, findsExtras: findsExtras, by: services.tables)
         }
-        let reset: [String] =
+        let extras: [String] =
             present.own.keys.filter {
                 findsExtras && topic.configs[$0] == nil && !ImpliedValues.lasting.contains($0)
                     && !present.isIdle($0, under: topic.configs)
-            }.sorted()
+            }
+        let reset: [String] = Set(extras + present.overriding(topic)).sorted()
         let changes: [(key: String, value: String?)] =
             present.lacking(topic).map { ($0, $1) } + reset.map { ($0, nil) }
         if !changes.isEmpty {
-            let own: [String: String] = present.own
+            let own: [String: String] = present.own.merging(
+                present.values.filter { reset.contains($0.key) }
+            ) { $1 }
             difference.details += changes.map {
                 "\($0): \(own[$0] ?? "(default)") -> \($1 ?? "(default)")"
             }

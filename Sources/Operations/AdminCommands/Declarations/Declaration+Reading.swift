@@ -111,7 +111,8 @@ extension DeclaredTopic {
         let members: [String: DocumentValue] = try item.members(
             of: "a topic",
             known: [
-                "name", "partitions", "replicas", "configs", "idle_configs", "kind", "columns",
+                "name", "partitions", "replicas", "configs", "idle_configs", "inherits", "kind",
+                "columns",
                 "key", "format",
             ])
         guard let name = try members["name"]?.text("name") else {
@@ -143,6 +144,15 @@ extension DeclaredTopic {
             guard configs[key] == nil else { throw value.failure("\(key) is also in configs") }
             configs[key] = try value.setting(key, of: TopicSettings.row(key))
             idle.insert(key)
+        }
+        for value in members["inherits"]?.oneOrMore ?? [] {
+            let key: String = try value.text("inherits")
+            guard ImpliedValues.retention.contains(key), configs[key] == nil else {
+                throw value.failure(
+                    "inherits can name retention.ms and retention.bytes, unless they are in configs"
+                )
+            }
+            if !inherited.contains(key) { inherited.append(key) }
         }
     }
 }

@@ -103,6 +103,7 @@ extension DeclaredTopic {
             ("partitions", partitions.map { JSON($0) }), ("replicas", replicas.map { JSON($0) }),
             ("configs", activeConfigs.isEmpty ? nil : activeConfigs.json),
             ("idle_configs", idle.isEmpty ? nil : idleConfigs.json),
+            ("inherits", inherited.isEmpty ? nil : JSON(names: inherited)),
         ]
         return .object(
             members.compactMap { name, value in value.map { (name, $0) } } + (table?.members ?? []))

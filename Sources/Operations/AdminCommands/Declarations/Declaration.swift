@@ -48,6 +48,8 @@ struct DeclaredTopic {
     var configs: [String: String] = [:]
     /// The names of those `configs` that are retentions which the topic has on purpose, although they delete nothing.
     var idle: Set<String> = []
+    /// The retentions that a table takes from the brokers; a new table would keep its rows for ever.
+    var inherited: [String] = []
     var kind: Kind?
     /// Nil unless the file has the columns of this table.
     var table: DeclaredTable?

@@ -63,7 +63,7 @@ struct DeclaredTable {
             + [("columns", .array(columns.map(Self.json)))]
     }
 
-    /// A new table takes no idle retention, so a second step sets those.
+    /// A new table takes no idle retention and inherits none, so a second step sees to those.
     func creation(of topic: DeclaredTopic, by access: @escaping Access, _ client: KafkaClient)
         -> [Step]
     {
@@ -75,9 +75,10 @@ struct DeclaredTable {
             members + sizes.compactMap { name, value in value.map { (name, $0) } }
             + [("configs", .object(topic.activeConfigs.map { ($0, .string($1)) }))]
         let rest: Step.Action = .single(.table) { onlyValidates in
-            guard !onlyValidates, !topic.idle.isEmpty else { return }
-            try client.change(
-                .topic(topic.name), topic.idleConfigs.map { ($0, $1) }, onlyValidating: false)
+            let changes: [(key: String, value: String?)] =
+                topic.idleConfigs.map { ($0, $1) } + topic.inherited.map { ($0, nil) }
+            guard !onlyValidates, !changes.isEmpty else { return }
+            try client.change(.topic(topic.name), changes, onlyValidating: false)
         }
         return [Self.step("PUT", body, of: topic, by: access), Step(rest, for: topic.source)]
     }

@@ -94,15 +94,19 @@ struct PresentTopic {
         {
             configs[setting.name] = setting.value
         }
-        // A new table would keep its rows for ever, also where this one inherits the brokers' retention.
-        if definition.isCreatedTable, TopicConfiguration(overrides: values).keepsRowsOnlyInLog {
-            for key in ImpliedValues.retention where values[key] != "-1" {
-                configs[key] = values[key]
+        // A new table implies an endless retention if, and only if, nothing but its log keeps its rows.
+        var inherited: [String] = []
+        if definition.isCreatedTable {
+            let wouldImply: Bool = TopicConfiguration(overrides: values).keepsRowsOnlyInLog
+            for setting in settings where ImpliedValues.retention.contains(setting.name) {
+                if wouldImply, !setting.isOfTopic { inherited.append(setting.name) }
+                if !wouldImply, setting.isOfTopic { configs[setting.name] = setting.value }
             }
         }
         return DeclaredTopic(
             name: name, partitions: partitions, replicas: definition.isDiskless ? nil : replicas,
             configs: configs, idle: Set(configs.keys.filter { isIdle($0) }),
+            inherited: inherited.sorted(),
             kind: definition.isMirror ? .mirror : definition.isCreatedTable ? .table : nil)
     }
 
@@ -125,16 +129,20 @@ struct PresentTopic {
     /// The declared settings that it does not have, by name.
     ///
     /// A value that it only inherits does not count, since a change of the brokers' default would take it away.
-    /// The retention of a table does, because an export must name it.
     func lacking(_ wanted: DeclaredTopic) -> [(key: String, value: String)] {
         wanted.configs.filter { key, value in
             guard let setting = settings.first(where: { $0.name == key }),
                 setting.configSource == ConfigSource.topic.rawValue
                     || ImpliedValues.lasting.contains(key)
-                    || ImpliedValues.retention.contains(key) && definition.isCreatedTable
+                    || ImpliedValues.retention.contains(key) && setting.isOfTopic
             else { return true }
             return !setting.means(value)
         }.sorted { $0.key < $1.key }
+    }
+
+    /// The settings that it should inherit, and sets or implies.
+    func overriding(_ wanted: DeclaredTopic) -> [String] {
+        settings.filter { $0.isOfTopic && wanted.inherited.contains($0.name) }.map(\.name)
     }
 
     /// The declared number of replicas if it has another; a diskless topic has one replica whatever is asked for.

@@ -66,7 +66,8 @@ struct TopicCreate: ParsableCommand {
         var results: [JSON] = []
         try Each.of(names) { name in
             do {
-                if let objection = judge?.idleRetention(of: name, Dictionary(configs) { $1 }),
+                if let objection = judge?.idleRetention(
+                    of: name, size: (partitions ?? -1, replicas ?? -1), Dictionary(configs) { $1 }),
                     try !client.hasTopic(name)
                 {
                     throw Failure("topic \(name): \(objection)")

@@ -13,7 +13,18 @@ extension LossSurvey {
             topics.isEmpty
             ? subjects.map { Loss(.schemas(isPermanent: false), of: $0) }
             : topics.map { Loss(.table, of: $0, count: records($0)) }
-        return own + lakeTables.map { Loss(.lakeTable(hasHistory: false), of: $0, count: rows($0)) }
+        return own
+            + lakeTables.flatMap { name in
+                (try? lake.status(of: name)).map(Self.losses(dropping:))
+                    ?? [Loss(.lakeTable(hasHistory: true), of: name)]
+            }
+    }
+
+    /// A table whose files are not the cluster's is only forgotten.
+    static func losses(dropping table: TableReport) -> [Loss] {
+        let cause: Loss.Cause = .lakeTable(hasHistory: table.mode == "upsert")
+        return table.ownsFiles
+            ? [Loss(cause, of: table.name, count: table.rows < 0 ? nil : table.rows)] : []
     }
 
     func losses(truncating topic: String, records: Int64?) -> [Loss] {

@@ -4,7 +4,11 @@ import KafkaProtocol
 
 /// What an abort discards is at most the records from the transaction's first offset to the end of each partition.
 extension LossSurvey {
-    func loss(of transaction: TransactionDescription, _ ranges: [PartitionName: Range<Int64>])
+    /// `isWhole` is false if the description may leave out topics that are hidden from the caller.
+    func loss(
+        of transaction: TransactionDescription, _ ranges: [PartitionName: Range<Int64>],
+        isWhole: Bool
+    )
         -> Loss
     {
         let counts: [Int64?] = transaction.recordPartitions.map { partition in
@@ -17,7 +21,7 @@ extension LossSurvey {
         let isPrepared: Bool = transaction.preparedTimeMs != nil
         return Loss(
             .transaction(isPrepared: isPrepared, inOnePartition: false), of: transaction.id,
-            count: counts.total, isSideEffect: isPrepared)
+            count: isWhole ? counts.total : nil, isSideEffect: isPrepared)
     }
 
     func loss(of producer: ActiveProducer, _ ranges: [PartitionName: Range<Int64>]) -> Loss {

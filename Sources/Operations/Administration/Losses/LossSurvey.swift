@@ -114,12 +114,7 @@ package struct LossSurvey {
             case (.deleteRecords(let topic, let before), let poll?):
                 return [Self.loss(of: topic, before: before, poll, ranges)]
             case (.removeReplicas(let topic), _): return [Loss(.replicas, of: topic)]
-            case (.dropLakeTable(let table), _) where table.ownsFiles:
-                return [
-                    Loss(
-                        .lakeTable(hasHistory: table.mode == "upsert"), of: table.name,
-                        count: table.rows < 0 ? nil : table.rows)
-                ]
+            case (.dropLakeTable(let table), _): return Self.losses(dropping: table)
             case (.deleteGroup(let group), _):
                 let isShare: Bool = (try? client.describeGroup(group))?.isShare == true
                 // A broker leaves out the offsets of the topics that it hides.
@@ -130,7 +125,8 @@ package struct LossSurvey {
             case (.deleteOffsets(let group, let offsets), _):
                 return [Loss(.offsets, of: group, count: Int64(offsets.count))]
             case (.resetOffsets(let group, let steps), _): return [Self.loss(of: group, by: steps)]
-            case (.abort(let transaction), _): return [loss(of: transaction, ranges)]
+            case (.abort(let transaction), _):
+                return [loss(of: transaction, ranges, isWhole: !hidesTopics)]
             case (.abortInPartition(let producer), _): return [loss(of: producer, ranges)]
             case (.deleteUser(let user), _):
                 return [Loss(.password, of: user)]

@@ -17,13 +17,19 @@ package final class NewTopics {
 
     /// Says why a limit of retention would delete nothing from a new topic.
     ///
-    /// Kafka's defaults count if the cluster hides its own.
-    package func idleRetention(of name: String, _ configs: [String: String]) -> String? {
+    /// If the cluster hides its defaults, it objects only to what no default would make effective.
+    package func idleRetention(
+        of name: String, size: (partitions: Int32, replicas: Int16), _ configs: [String: String]
+    ) -> String? {
         guard configs.keys.contains(where: { $0.contains("retention.") }) else { return nil }
-        let known: [String: String] = defaults ?? defaultsOfBrokers() ?? trial(of: name) ?? [:]
-        defaults = known
+        let all: [(key: String, value: String)] = configs.sorted { $0.key < $1.key }
+        let topic: CreateTopicsRequest.Topics = .init(
+            name, partitions: size.partitions, replicas: size.replicas, assignment: [],
+            configs: all.filter { Self.kinds[$0.key] == nil })
+        defaults = defaults ?? defaultsOfBrokers() ?? trial(of: topic)
         return SettingChanges.idleRetention(
-            in: configs.sorted { $0.key < $1.key }.map { ($0, $1) }, beside: known)
+            in: all.filter { defaults != nil || !$0.key.hasPrefix("local.") }.map { ($0, $1) },
+            beside: defaults ?? [:])
     }
 
     private func defaultsOfBrokers() -> [String: String]? {
@@ -34,14 +40,14 @@ package final class NewTopics {
     }
 
     /// A dry run tells the settings of a new topic to a user who has permissions only for that topic.
-    private func trial(of name: String) -> [String: String]? {
+    private func trial(of topic: CreateTopicsRequest.Topics) -> [String: String]? {
         var request: CreateTopicsRequest = CreateTopicsRequest()
-        request.topics = [.init(name, partitions: -1, replicas: -1, assignment: [], configs: [])]
+        request.topics = [topic]
         request.timeoutMs = client.answerTimeoutMs
         request.validateOnly = true
-        guard let found = try? client.ask(request, of: .controller).topics.first?.configs else {
-            return nil
-        }
+        guard let found = try? client.ask(request, of: .controller).topics.first?.configs,
+            !found.isEmpty
+        else { return nil }
         var values: [String: String] = [:]
         for each in found where Self.kinds[each.name] != nil { values[each.name] = each.value }
         return values

@@ -59,8 +59,8 @@ package struct SettingChanges {
         }
         let topic: TopicConfiguration = TopicConfiguration(
             overrides: changes.reduce(into: old) { $0[$1.key] = $1.value })
-        for case (let key, let value?) in changes where Int64(value) ?? -1 >= 0 && old[key] != value
-        {
+        for case (let key, let value?) in changes
+        where Int64(value.filter { $0 != " " }) ?? -1 >= 0 && old[key] != value {
             // The input of a merged table takes its retention.
             if ImpliedValues.retention.contains(key), !topic.cleanupPolicy.contains(.delete),
                 !topic.definition.isMerged

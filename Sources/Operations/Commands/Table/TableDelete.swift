@@ -47,7 +47,7 @@ struct TableDelete: ParsableCommand {
             var answer: JSON = .null
             try consent.obtain(dryRun) {
                 answer = try api.delete(where: condition, isDryRun: true, query: query)
-                return [Loss](reportedIn: answer)
+                return [Loss(.rows, of: topic, count: answer["deleted"]?.integer)]
             }
             try dryRun.perform { answer = try api.delete(where: condition, query: query) }
             if let warning = answer["warning"]?.string { Notice.print("warning: \(warning)") }

@@ -7,6 +7,7 @@ import pty
 import signal
 import subprocess
 import time
+from pathlib import Path
 
 import pytest
 from confluent_kafka import Consumer, Producer
@@ -217,6 +218,7 @@ def test_one_question_covers_all_lake_tables_and_their_histories():
             strom(api.broker, "topic", "create", topic, "-c", "strom.lake=iceberg", "-c", f"strom.lake.mode={mode}")
             strom(api.broker, "produce", topic, "-K", ":", text="tea:3\n")
             strom(api.broker, "topic", "delete", topic)
+        assert "its changelog and binlog" in said(api.broker, "table", "drop", "prices", "--dry-run")
         done = answering("yes\nno", api.broker, "lake", "drop", "clicks", "prices")
         assert done.returncode == 0 and done.stderr.count("type yes") == 1, done
         assert done.stderr.count("(up to 1 row)") == 2 and done.stderr.count("its changelog and binlog") == 1, done
@@ -238,13 +240,21 @@ def test_a_user_with_rights_on_a_prefix_gets_true_answers(broker_with):
     rights.admin(broker, "topic", "create", "hidden")
     rights.admin(broker, *"group reset shop --create --topic hidden --topic shop.orders --to-earliest --execute".split())
     assert "the offsets of group shop\n" in run("group delete shop --dry-run").stderr
+    rights.admin(broker, *"acl add --allow mover --operation all --transactional-id shop".split())
+    login = dict(line.split("=", 1) for line in Path(rights.login(broker, "admin")).read_text().splitlines())
+    producer = Producer({"bootstrap.servers": broker.bootstrap, "transactional.id": "shop", **login})
+    producer.init_transactions(60)
+    producer.begin_transaction()
+    producer.produce("hidden", "x")
+    assert producer.flush(60) == 0
+    assert "the transaction of shop\n" in run("txn abort shop --dry-run").stderr
 
 
 def test_a_new_topic_is_judged_by_the_defaults_of_its_cluster(broker_with):
-    broker = broker_with([*rights.PROTECTED, "log.cleanup.policy=compact"])
+    broker = broker_with([*rights.PROTECTED, "log.cleanup.policy=compact", "strom.topic.min.partitions=2"])
     rights.admin(broker, *"acl add --allow mover --operation all --topic shop. --pattern prefixed".split())
     for user in "admin", "mover":
-        line = f"topic create shop.{user} -c retention.ms=1d".split()
+        line = f"topic create shop.{user} -p 2 -c retention.ms=1d".split()
         assert "would delete nothing" in rights.run(broker, *line, user=user, text="").stderr
         assert rights.run(broker, *line, "-c", "cleanup.policy=delete", user=user, text="").returncode == 0
 

@@ -144,15 +144,23 @@ def test_an_export_has_idle_retentions_and_says_what_it_leaves_out(api, broker_w
 
 
 def test_the_copy_of_a_table_keeps_its_rows_as_long_as_the_original(api, broker_with):
+    tables = "adopted", "created", "stored"
     strom(api.broker, "topic", "create", "adopted")
-    for table in "adopted", "created":
+    for table in tables:
         strom(api.broker, "table", "load", table, "-", text="id\n1\n")
+    strom(api.broker, "config", "set", "--topic", "stored", "strom.lake=iceberg")
     exported, second = strom(api.broker, "export", "--with-schemas"), broker_with(SERVED)
     strom(second, "apply", "-", text=exported)
     for broker in api.broker, second:
-        assert [values(broker, table)["retention.ms"] for table in ("adopted", "created")] == ["604800000", "-1"]
+        assert [values(broker, table)["retention.ms"] for table in tables] == ["604800000", "-1", "-1"]
         strom(broker, "diff", "-", text=exported)
     assert strom(second, "export", "--with-schemas") == exported
+    strom(second, "apply", "-", text="topics: [{name: adopted, configs: {retention.ms: 7d}}]")
+    assert own(second, "adopted") == {"retention.ms": "604800000"}
+    text = "topics: [{name: created, inherits: retention.ms}]"
+    assert "retention.ms: -1 -> (default)" in strom(second, "apply", "-", "--yes", text=text)
+    assert values(second, "created")["retention.ms"] == "604800000" and "created" not in strom(second, "diff", "-", text=text, code=2)
+    assert "inherits can name" in strom(second, "diff", "-", text=text.replace("retention", "segment"), code=1)
 
 
 def test_the_api_takes_units(api):

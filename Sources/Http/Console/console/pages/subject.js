@@ -24,10 +24,10 @@ async function load({ signal, query }, subject) {
 /** @param {View} view @param {string} subject @param {number} [version] */
 async function remove(view, subject, version) {
     confirmLoss(view, {
-        title: version ? "Delete the version" : "Delete the subject",
+        title: version ? `Delete version ${version}` : "Delete the subject",
         verb: "Delete",
         losses: await call("POST", "subjects/delete/preview", { body: { subject, version } }),
-        loses: "Producers can no longer look them up. Written records stay readable.",
+        loses: "Producers can no longer look up a deleted schema. Written records stay readable.",
         done: "Deleted",
         async act() {
             await call("DELETE", path`/subjects/${subject}` + (version ? `/versions/${version}` : ""));

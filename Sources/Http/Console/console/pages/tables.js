@@ -22,7 +22,7 @@ function one(view, t) {
             verb: "Drop",
             done: "The table is dropped",
             losses: await call("POST", `${route}/delete/preview`),
-            loses: `The table ${t.table} goes for good.`,
+            loses: `The lake table ${t.table} goes for good.`,
             typed: t.table,
             act: () => call("DELETE", route).then(() => location.hash = "#/tables"),
         });

@@ -43,12 +43,14 @@ export function deleteRows(view, topic, value) {
 /** @param {{refresh: () => unknown}} view @param {string} topic */
 export async function truncate(view, topic) {
     const route = path`topics/${topic}/truncate`;
+    const preview = await call("POST", route, { body: { dryRun: true } });
     confirmLoss(view, {
         title: "Truncate the table",
         verb: "Truncate",
         done: `Truncated ${topic}`,
-        losses: (await call("POST", route, { body: { dryRun: true } })).losses,
+        losses: preview.losses,
         loses: `The columns of ${topic} stay.`,
+        more: () => preview.warning && notice("warn", preview.warning),
         typed: topic,
         async act() {
             const { warning } = await call("POST", route, { body: {} });

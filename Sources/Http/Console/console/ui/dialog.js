@@ -97,6 +97,8 @@ export const lossNotices = (losses) =>
  * @param {Omit<Question, "body"> & {losses?: Api.RecordLoss[], loses?: string, typed?: string, more?: Question["body"]}} question
  */
 export function confirmLoss(view, { losses = [], loses, typed, more, act, ...question }) {
+    // A double click asks twice for the preview.
+    if (find("dialog[open]", document.body)) return;
     ask(view, {
         ...question,
         destroys: true,
