@@ -3,6 +3,7 @@
 import contextlib
 import gc
 import os
+import threading
 
 import pytest
 from lib import leftovers
@@ -54,6 +55,11 @@ def clean_process():
     os.environ.update(environment)
     gc.collect()
     leftovers.kill()
+    # A server that is closed without `shutdown` spins, and slows down all later tests of this process.
+    for thread in threading.enumerate():
+        if "serve_forever" in thread.name:
+            thread.join(30)
+            assert not thread.is_alive(), f"{thread.name} was not shut down"
 
 
 @pytest.fixture(scope="session")

@@ -111,6 +111,10 @@ class TokenService(ThreadingHTTPServer):
         self.calls, self.release = [], threading.Event()
         threading.Thread(target=self.serve_forever, daemon=True).start()
 
+    def __exit__(self, *_):
+        self.shutdown()
+        self.server_close()
+
 
 def test_a_passing_error_of_the_token_service_is_retried_and_one_user_holds_up_no_other(minio, broker_with, enter):
     service = enter(TokenService())
