@@ -36,12 +36,13 @@ def test_each_kind_of_topic_shows_and_keeps_what_was_declared(diskless):
     with tempfile.TemporaryDirectory() as bucket, served(f"strom.tier=file://{bucket}", f"log.diskless.enable={diskless}") as api:
         for name, settings in KINDS.items():
             create(api, name, 2, *map("=".join, settings.items()))
+        tables = {"appended": DAY, "keyed": {"delete.retention.ms": "3600000"}}
         for name, more in [("appended", {}), ("keyed", {"key": ["id"], "index": ["n"], "format": "plain-json"})]:
-            api.put(f"/topics/{name}/table", {"columns": COLUMNS, "configs": DAY | {"strom.table.definition": "{}"}} | more, 201)
+            api.put(f"/topics/{name}/table", {"columns": COLUMNS, "configs": tables[name] | {"strom.table.definition": "{}"}} | more, 201)
         # A client that names an internal topic makes the broker create it.
         producer = Producer({"bootstrap.servers": api.broker.bootstrap})
         until(lambda: all(producer.list_topics(name, 10).topics[name].partitions for name in INTERNAL), "the internal topics")
-        for name, declared in (KINDS | {"appended": DAY, "keyed": DAY} | dict.fromkeys([*INTERNAL, "merged__in"], {})).items():
+        for name, declared in (KINDS | tables | dict.fromkeys([*INTERNAL, "merged__in"], {})).items():
             assert own(api.broker, name) == declared, name
             settle(api.broker, name, declared)
         # MirrorMaker copies only a topic's own settings, and Apache Kafka must keep all schemas.
