@@ -20,13 +20,13 @@ RELEASED = 2010156b
 OLDEST = d503ab91
 
 .DEFAULT_GOAL := help
-.PHONY: help run program run-dependencies suite-dependencies all-dependencies build release check test test-extra test-release test-long arm test-arm microbench unit test-build probes test-probes clients simulate-build test-dependencies sanitize lint format generate docs site simulate compat containers conformance fuzz million churn bank tier kernel-tls kubelet faults diskless operator upgrade bench bench-full bench-build bench-test connectors package package-test install dependencies clean
+.PHONY: help run program run-dependencies suite-dependencies all-dependencies build release check test test-extra test-slow test-release test-long arm test-arm microbench unit test-build probes test-probes clients simulate-build test-dependencies sanitize lint format generate docs site simulate compat containers conformance fuzz million churn bank tier kernel-tls kubelet faults diskless operator upgrade bench bench-full bench-build bench-test connectors package package-test install dependencies clean
 
 # Each group has a title and its targets. A target's description follows `##` in its rule.
 HELP = \
 	"Every day: run check test release format" \
 	"Build and install: build program package install connectors arm dependencies clean" \
-	"Test suites: test-extra test-release test-long" \
+	"Test suites: test-extra test-slow test-release test-long" \
 	"Parts of the suites: lint unit simulate sanitize microbench compat conformance fuzz" \
 	"Tests under load and faults: faults million churn bank diskless operator upgrade" \
 	"Tests on other systems: tier kernel-tls containers kubelet package-test test-arm" \
@@ -71,8 +71,11 @@ check: all-dependencies ## Runs the quick checks of what differs from origin/mai
 test: suite-dependencies ## Runs the unit tests, and a case with real processes for every feature (ARGS=unit runs one part).
 	compat-tests/all --suite test $(ARGS)
 
-test-extra: all-dependencies ## Runs lint, type checks, and the tests of the quick build that `make test` leaves out.
+test-extra: all-dependencies ## Runs lint, type checks, and the other tests of the quick build, except the slow ones.
 	compat-tests/all --suite extra $(ARGS)
+
+test-slow: all-dependencies ## Runs the tests of the quick build that are too slow for CI; they are part of `make test-long`.
+	compat-tests/all --suite slow $(ARGS)
 
 test-release: all-dependencies ## Tests the optimized build: real processes, packages, allocations, memory, time, and all seeds.
 	compat-tests/all --suite release $(ARGS)

@@ -41,6 +41,8 @@ class Part(NamedTuple):
 
 PYTHON = "compat-tests/.venv/bin/python3"
 TESTS = Path(__file__).resolve().parents[1]
+#: The files whose ordinary tests are too costly for CI. Their other tests run where their markers say.
+SLOW_FILES: list[str] = [line for line in (TESTS / "runner/slow.txt").read_text().splitlines() if not line.startswith("#")]
 
 
 def pytest(name: str, markers: str, options: str = "", **more) -> Part:
@@ -54,9 +56,9 @@ def build(name: str, command: str, *needs: str, kind: Kind = Kind.BACKGROUND) ->
     return Part(name, command, kind, needs, minutes=80)
 
 
-def outside(name: str, markers: str) -> Part:
+def outside(name: str, markers: str, *selection: str) -> Part:
     """Most of these tests wait, so there are more workers than CI has cores."""
-    return pytest(name, f"({markers}) and not (alone or occasional or long)", "-n 4", minutes=70)
+    return pytest(name, f"({markers}) and not (alone or occasional or long)", " ".join(["-n 4", *selection]), minutes=70)
 
 
 QUICK_BUILD = build("build", "scripts/quick-build --product strom && make test-probes", kind=Kind.SHARED)
@@ -70,7 +72,9 @@ SIMULATIONS = build("simulations", "make simulate", "allocations")
 ALONE = pytest("alone", "alone and not (occasional or long)", kind=Kind.ALONE)
 
 TEST = [QUICK_BUILD, INSTALL_CLIENTS._replace(command="compat-tests/setup test"), TEST_BUILD, UNIT, outside("smoke", "smoke")]
-EXTRA = [QUICK_BUILD, INSTALL_CLIENTS, LINT, outside("outside", "not (smoke or release)")]
+ORDINARY = "not (smoke or release)"
+EXTRA = [QUICK_BUILD, INSTALL_CLIENTS, LINT, outside("outside", ORDINARY, *(f"--ignore={file}" for file in SLOW_FILES))]
+SLOW = [QUICK_BUILD, INSTALL_CLIENTS, outside("slow", ORDINARY, *SLOW_FILES)]
 RELEASE = [RELEASE_BUILD, INSTALL_CLIENTS, ALLOCATIONS, SIMULATIONS, outside("shipped", "smoke or release"), ALONE]
 COMPAT = [outside("outside", "not long"), ALONE]
 
@@ -186,6 +190,7 @@ SUITES = {
     "check": Suite(CHECK, QUICK_PROGRAM),
     "test": Suite(TEST, QUICK_PROGRAM),
     "extra": Suite(EXTRA, QUICK_PROGRAM),
+    "slow": Suite(SLOW, QUICK_PROGRAM),
     "release": Suite(RELEASE),
     "compat": Suite(COMPAT),
     "long": Suite([isolated(part) for part in LONG], is_long=True),

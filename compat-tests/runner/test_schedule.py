@@ -6,7 +6,7 @@ import tempfile
 import unittest
 from pathlib import Path
 
-from runner.parts import NEAREST, SUITES, TESTS, Kind, Part, nearest_tests
+from runner.parts import NEAREST, SLOW_FILES, SUITES, TESTS, Kind, Part, nearest_tests
 from runner.report import Outcome, Result, table
 from runner.schedule import Schedule
 
@@ -95,6 +95,9 @@ class ScheduleTests(unittest.TestCase):
                 self.assertTrue(path.exists(), path)
         services = {f"Sources/Services/{each.name}" for each in (TESTS.parent / "Sources/Services").iterdir()}
         self.assertEqual(services - set(NEAREST), {"Sources/Services/ServiceToolkit"})
+
+    def test_the_slow_files_exist(self) -> None:
+        self.assertEqual([file for file in SLOW_FILES if not (TESTS / file).is_file()], [])
 
     def test_parts_need_only_earlier_parts_of_their_suite(self) -> None:
         for name in SUITES.keys() - {"compat"}:
