@@ -37,10 +37,12 @@ def test_the_status_names_who_is_down_and_who_can_restart(cluster_of):
 
     cluster.node(3).end(signal.SIGKILL)
     until(lambda: nodes(cluster)[3]["state"] == "down", "node 3 is down")
+    until(lambda: "no leader" in strom("cluster", "status", broker=cluster), "the alert of its partition")
     status = told("cluster", "status", broker=cluster)
     assert [node["restart"] and node["restart"]["keepsMajority"] for node in status["nodes"]] == [False, False, None], status
-    problem, = status["problems"]
+    problem, effect = status["problems"]
     assert problem["node"] == 3 and "1 partition with it" in problem["problem"], problem
+    assert "no replica except on broker 3" in effect["problem"], effect
     strom("cluster", "status", "--check", broker=cluster, code=1)
 
     cluster.node(2).end(signal.SIGKILL)
