@@ -74,7 +74,7 @@ def test_a_late_broker_skips_and_deletes_nothing():
         assert create(coordinated.c, next(NAMES), on=[first.node]) == 0
         assert coordinated.try_to_configure(EARLIEST) == led.try_to_configure(EARLIEST) == 0
         strom(first, "config", "set", "--topic", "kept", "retention.ms=-1")
-        strom(first, "config", "set", "--topic", "whole", "cleanup.policy=delete")
+        strom(first, "config", "set", "--topic", "whole", "cleanup.policy=delete", "--yes")
         member(coordinated, late).join()
         (worker := member(led, first)).join()
         worker.comes_to(bool)
