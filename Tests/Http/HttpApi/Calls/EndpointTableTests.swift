@@ -60,6 +60,9 @@ import Testing
             "topics/{topic}/records/search", "topics/{topic}/partitions/{partition}/rows",
             "topics/{topic}/partitions/preview", "acls/delete/preview",
             "topics/{topic}/delete/preview", "groups/{group}/delete-offsets/preview",
+            "tables/{table}/delete/preview", "users/{user}/delete/preview",
+            "subjects/delete/preview", "transactions/{id}/abort/preview",
+            "hanging-transactions/abort/preview",
         ]
         let expected =
             all.filter { $0.method == "GET" }.map(\.name) + harmless.map { "POST /api/v1/\($0)" }
