@@ -41,8 +41,8 @@ class Part(NamedTuple):
 
 PYTHON = "compat-tests/.venv/bin/python3"
 TESTS = Path(__file__).resolve().parents[1]
-#: The files whose ordinary tests are too costly for CI. Their other tests run where their markers say.
-SLOW_FILES: list[str] = [line for line in (TESTS / "runner/slow.txt").read_text().splitlines() if not line.startswith("#")]
+#: Prints the files whose ordinary tests are too costly for CI. Their other tests run where their markers say.
+SLOW_FILES = "grep -v '^#' runner/slow.txt"
 
 
 def pytest(name: str, markers: str, options: str = "", **more) -> Part:
@@ -56,9 +56,9 @@ def build(name: str, command: str, *needs: str, kind: Kind = Kind.BACKGROUND) ->
     return Part(name, command, kind, needs, minutes=80)
 
 
-def outside(name: str, markers: str, *selection: str) -> Part:
+def outside(name: str, markers: str, selection: str = "") -> Part:
     """Most of these tests wait, so there are more workers than CI has cores."""
-    return pytest(name, f"({markers}) and not (alone or occasional or long)", " ".join(["-n 4", *selection]), minutes=70)
+    return pytest(name, f"({markers}) and not (alone or occasional or long)", f"-n 4 {selection}", minutes=70)
 
 
 QUICK_BUILD = build("build", "scripts/quick-build --product strom && make test-probes", kind=Kind.SHARED)
@@ -73,8 +73,8 @@ ALONE = pytest("alone", "alone and not (occasional or long)", kind=Kind.ALONE)
 
 TEST = [QUICK_BUILD, INSTALL_CLIENTS._replace(command="compat-tests/setup test"), TEST_BUILD, UNIT, outside("smoke", "smoke")]
 ORDINARY = "not (smoke or release)"
-EXTRA = [QUICK_BUILD, INSTALL_CLIENTS, LINT, outside("outside", ORDINARY, *(f"--ignore={file}" for file in SLOW_FILES))]
-SLOW = [QUICK_BUILD, INSTALL_CLIENTS, outside("slow", ORDINARY, *SLOW_FILES)]
+EXTRA = [QUICK_BUILD, INSTALL_CLIENTS, LINT, outside("outside", ORDINARY, f"$({SLOW_FILES} | sed 's/^/--ignore=/')")]
+SLOW = [QUICK_BUILD, INSTALL_CLIENTS, outside("slow", ORDINARY, f"$({SLOW_FILES})")]
 RELEASE = [RELEASE_BUILD, INSTALL_CLIENTS, ALLOCATIONS, SIMULATIONS, outside("shipped", "smoke or release"), ALONE]
 COMPAT = [outside("outside", "not long"), ALONE]
 

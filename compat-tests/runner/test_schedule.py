@@ -2,6 +2,7 @@
 
 import os
 import signal
+import subprocess
 import tempfile
 import unittest
 from pathlib import Path
@@ -97,7 +98,9 @@ class ScheduleTests(unittest.TestCase):
         self.assertEqual(services - set(NEAREST), {"Sources/Services/ServiceToolkit"})
 
     def test_the_slow_files_exist(self) -> None:
-        self.assertEqual([file for file in SLOW_FILES if not (TESTS / file).is_file()], [])
+        files = subprocess.check_output(SLOW_FILES, shell=True, cwd=TESTS, text=True).split()
+        self.assertTrue(files)
+        self.assertEqual([file for file in files if not (TESTS / file).is_file()], [])
 
     def test_parts_need_only_earlier_parts_of_their_suite(self) -> None:
         for name in SUITES.keys() - {"compat"}:

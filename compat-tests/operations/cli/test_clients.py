@@ -109,7 +109,8 @@ def test_a_group_names_the_member_that_a_quota_holds_back(cluster):
     for partition in "01":
         strom(cluster, "produce", "large", "--partition", partition, text=f"{'x' * 50_000}\n" * 4)
     settings = {"bootstrap.servers": cluster.bootstrap, "group.id": "billing", "auto.offset.reset": "earliest", "group.protocol": "consumer"}
-    members = [Consumer(settings | {"client.id": name}) for name in ("slow", "quick")]
+    # Without commits, the slow member gets records even if the quick one has read both partitions before.
+    members = [Consumer(settings | {"client.id": name, "enable.auto.commit": False}) for name in ("slow", "quick")]
     for member in members:
         member.subscribe(["large"])
 

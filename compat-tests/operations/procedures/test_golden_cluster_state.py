@@ -24,7 +24,7 @@ from lib.provider import settings as trusting
 from lib.records import request
 from lib.strom import Broker, NotReady
 
-from services.balance.balanced import QUICK, Balanced
+from lib.balanced import QUICK, Balanced
 
 from .hidden_state import METADATA_LOG, SETTINGS, missing_kinds, notes_of, opened, pack, unpack, write_archives
 

@@ -14,7 +14,7 @@ from pathlib import Path
 
 import pytest
 
-from .balanced import MIB, QUICK, Balanced
+from lib.balanced import MIB, QUICK, Balanced
 
 WEIGHTS = [1 / (index + 2) for index in range(48)]
 

@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 from lib.cluster import Node, free_ports, until
 
-from .balanced import MIB, QUICK, Balanced
+from lib.balanced import MIB, QUICK, Balanced
 
 SLOWLY = f"strom.balance.bytes.per.second={MIB}"
 

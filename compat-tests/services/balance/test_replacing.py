@@ -10,7 +10,7 @@ from tempfile import TemporaryDirectory
 
 from lib.cluster import Node, until
 
-from .balanced import MIB, QUICK, Balanced
+from lib.balanced import MIB, QUICK, Balanced
 
 REPLACING = "strom.balance=on strom.balance.replace.after.ms=0"
 
