@@ -104,7 +104,8 @@ LONG = [
 NEAREST = {
     "Sources/Base/EventLoop": "gateway/wakeups",
     "Sources/Cluster/ClusterBroker": "cluster/nodes/test_directories.py cluster/nodes/test_forming.py cluster/nodes/test_late_metadata.py",
-    "Sources/Cluster/ClusterController": "cluster/nodes/test_elections.py cluster/nodes/test_placement.py cluster/nodes/test_separate.py",
+    "Sources/Cluster/ClusterBroker/Membership": "cluster/faults/test_doubt.py cluster/faults/test_unreachable.py",
+    "Sources/Cluster/ClusterController": "cluster/nodes/test_elections.py cluster/nodes/test_placement.py cluster/nodes/test_separate.py cluster/faults/test_doubt.py",
     "Sources/Cluster/ClusterGroups": "cluster/groups",
     "Sources/Cluster/ClusterRaft": "cluster/nodes/test_failover.py cluster/nodes/test_roles.py",
     "Sources/Cluster/ClusterReplication": "gateway/wakeups services/diskless/test_compatible.py",
